@@ -31,13 +31,58 @@ POST /v1/upstreams/{upstream}/endpoints/{endpoint}/undrain:
 GET /v1/sessions:
   id: sessions
   query:
-    upstream: {required: true, description: the name of the API}
+    upstream: {required: true, description: the name of the upstream}
     limit:
       description: maximum number of results
       schema: {type: integer, minimum: 0, maximum: 1000, default: 100}
+    endpoint: lists only the sessions of this endpoint
+    after: the value of next in the previous page
   responses:
     200: {description: the sessions, application/json: Sessions}
   problems: [400, 404]
+
+POST /v1/sessions/find:
+  id: findSession
+  body:
+    application/json:
+      title: WantedSession
+      type: object
+      required: [upstream, key]
+      properties:
+        upstream: {type: string, description: the name of the upstream}
+        key: {type: string, description: 'as clients send it, or as it is listed'}
+  responses:
+    200: {description: the session, application/json: Session}
+  problems: [400, 404, 409, 413, 415, 503]
+
+POST /v1/sessions/end:
+  id: endSession
+  body:
+    application/json:
+      title: EndingSession
+      type: object
+      required: [upstream, key]
+      properties:
+        upstream: {type: string, description: the name of the upstream}
+        key: {type: string, description: 'as clients send it, or as it is listed'}
+  responses:
+    200: {description: the session that has ended, application/json: Session}
+  problems: [400, 404, 409, 413, 415, 503]
+
+POST /v1/sessions/move:
+  id: moveSession
+  body:
+    application/json:
+      title: MovingSession
+      type: object
+      required: [upstream, key, endpoint]
+      properties:
+        upstream: {type: string, description: the name of the upstream}
+        key: {type: string, description: 'as clients send it, or as it is listed'}
+        endpoint: {type: string, description: 'a healthy endpoint, as host:port'}
+  responses:
+    200: {description: the session with its new endpoint, application/json: Session}
+  problems: [400, 404, 409, 413, 415, 503]
 
 GET /v1/registrations:
   id: registrations

@@ -43,6 +43,7 @@ public final class Cli {
         all.add(AccessCommand.COMMAND);
         all.addAll(TrafficCommands.all());
         all.addAll(RuntimeCommands.all());
+        all.addAll(SessionCommands.all());
         all.addAll(BanCommands.all());
         all.add(WafCommand.COMMAND);
         all.addAll(BudgetCommands.all());

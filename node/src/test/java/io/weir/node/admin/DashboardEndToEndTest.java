@@ -145,6 +145,7 @@ final class DashboardEndToEndTest {
                 this::resumesAReceiverAndSendsAgain,
                 this::replacesSigningKeys,
                 this::addsAndLiftsBans,
+                this::findsMovesAndEndsASession,
                 this::tunesTheFirewall,
                 this::seesHowMuchOfABudgetIsUsed,
                 this::exchangesBackupsWithTheCommandLine,
@@ -556,6 +557,48 @@ final class DashboardEndToEndTest {
                         && cluster.get(0, "/v1/webhooks").contains("\"pending\":0"));
     }
 
+    private void findsMovesAndEndsASession() throws IOException {
+        cluster.send(
+                0,
+                "PUT",
+                "/v1/config/upstreams/carts",
+                "{ endpoints: ['%s', '%s'], sticky: { key: 'header:X-Api-Key' } }"
+                        .formatted(steady.address(), billing.address()));
+        cluster.send(0, "PUT", "/v1/config/routes/carts", "{ match: { path: /carts }, to: carts }");
+        IntStream.range(0, 30).forEach(number -> get("/carts", "cart-" + number));
+        boolean isAtSteady = weir("session find carts cart-7").contains(steady.address());
+        press("Upstreams");
+        press("carts");
+        awaitCell(
+                "Sessions by endpoint",
+                steady.address(),
+                "Sessions",
+                api("/v1/sessions?upstream=carts")
+                        .path("endpoints")
+                        .valueStream()
+                        .filter(count -> count.path("endpoint").asString().equals(steady.address()))
+                        .findFirst()
+                        .orElseThrow()
+                        .path("count"));
+        press("Next page");
+        browser.awaitText("First page", "sha256:");
+        inspect("sessions");
+        for (String action : List.of("Move session", "End session")) {
+            press("Find a session…");
+            fill("key", "cart-7" + Chromium.ENTER);
+            browser.awaitText(action);
+            press(action);
+            Await.until(browser::text, () -> !browser.text().contains(action));
+            if (action.startsWith("Move")) {
+                assertThat(weir("session find carts cart-7")).contains((isAtSteady ? billing : steady).address());
+            }
+        }
+        assertThat(api("/v1/sessions?upstream=carts").path("count").asInt()).isEqualTo(29);
+        assertThat(weir("session list carts --limit 2"))
+                .contains(steady.address(), "sha256:")
+                .doesNotContain("cart-");
+    }
+
     private void addsAndLiftsBans() throws IOException {
         cluster.send(0, "PUT", "/v1/config/policies/scanners", "{ ban: { on: [] } }");
         cluster.send(
@@ -800,9 +843,9 @@ final class DashboardEndToEndTest {
         browser.run(
                 "window.longest = 0; new PerformanceObserver(list => list.getEntries().forEach(task => longest = Math.max(longest, task.duration))).observe({ type: 'longtask' })");
         press("Upstreams");
-        browser.awaitText("100 of 503");
+        browser.awaitText("100 of 505");
         press("Routes");
-        browser.awaitText("100 of 1,005");
+        browser.awaitText("100 of 1,006");
         fill("Filter", "r999" + Chromium.ENTER);
         browser.awaitText("u499");
         System.out.println("longest task with 1,000 routes: " + browser.run("return longest") + " ms");

@@ -68,8 +68,8 @@ final class IssuedSessionsTest {
                         ClusterSessions.start(
                                 cluster.system(0),
                                 ClusterCalls.start(cluster.system(0)),
-                                _ -> 600_000,
-                                directory.resolve("0")),
+                                UpstreamFakes.terms(),
+                                directory),
                         key,
                         a,
                         b,
@@ -78,8 +78,8 @@ final class IssuedSessionsTest {
                         ClusterSessions.start(
                                 cluster.system(1),
                                 ClusterCalls.start(cluster.system(1)),
-                                _ -> 600_000,
-                                directory.resolve("1")),
+                                UpstreamFakes.terms(),
+                                directory),
                         key,
                         c,
                         b,
@@ -212,6 +212,26 @@ final class IssuedSessionsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"200 OK, ''", "101 Switching Protocols, websocket"})
+    void aSessionIsInUseWhileItsResponseOrWebSocketIsOpen(String status, String upgrade) {
+        String headers = upgrade.isEmpty() ? "" : "Connection: Upgrade\r\nUpgrade: websocket\r\n";
+        SlowOwner owner = new SlowOwner();
+        try (TestBackend backend = TestBackend.answering(_ -> "HTTP/1.1 " + status + "\r\n" + headers
+                        + "Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n");
+                TestGateway gateway =
+                        gateway(owner, Documents.to(backend).upstream("sticky: { key: 'query:room', idle: 1s }"));
+                WireClient client = gateway.client()) {
+            client.send("GET /?room=1 HTTP/1.1\r\nHost: a\r\n" + headers
+                    + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n");
+            owner.reply(0, backend.address());
+            assertThat(status).startsWith("" + client.head().status());
+
+            Await.until(() -> "further uses", () -> owner.asked.size() > 2);
+            assertThat(owner.asked).containsOnly("1");
+        }
+    }
+
     @Test
     void aWebSocketHandshakeIssuesKeysToo() {
         SlowOwner owner = new SlowOwner();
@@ -249,8 +269,8 @@ final class IssuedSessionsTest {
                             ClusterSessions.start(
                                     cluster.system(node),
                                     ClusterCalls.start(cluster.system(node)),
-                                    _ -> 600_000,
-                                    directory.resolve("sessions-" + node)),
+                                    UpstreamFakes.terms(),
+                                    directory),
                             split(old, next, sticky, branch, 50)))
                     .toList();
             try (WireClient first = nodes.get(0).client();

@@ -26,6 +26,7 @@ import io.weir.node.outbound.OutboundCalls;
 import io.weir.node.policystate.ClusterPolicyStates;
 import io.weir.node.secrets.Sealer;
 import io.weir.node.sessions.ClusterSessions;
+import io.weir.node.sessions.SessionTerms;
 import io.weir.node.state.DataSources;
 import io.weir.node.state.EndpointStatus.EndpointStatuses;
 import io.weir.node.state.ExchangeRecord;
@@ -108,7 +109,7 @@ class MetricsDocumentTest {
             new ClusterPolicyStates(system, FakePorts.NO_LIMITS, InstantSource.system(), folder)
                     .registerMetrics(metrics);
             new ClusterConcurrency(system).registerMetrics(metrics);
-            ClusterSessions.start(system, ClusterCalls.start(system), snapshots, folder)
+            ClusterSessions.start(system, ClusterCalls.start(system), SessionTerms.of(snapshots), folder)
                     .registerMetrics(metrics);
             ClusterRevocations.start(system).registerMetrics(metrics);
             ClusterReplays.start(system).registerMetrics(metrics);

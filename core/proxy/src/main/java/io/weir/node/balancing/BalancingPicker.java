@@ -109,6 +109,14 @@ public final class BalancingPicker implements Balancer.Request {
         if (kept != null && (panic || !kept.status().movesSessions())) {
             return kept;
         }
+        long sessionId = session != null && upstream.model().sticky().orElse(null) instanceof Sticky.Learned
+                ? exchange.sessionId()
+                : 0;
+        if (sessionId != 0) {
+            // Other requests of the session may be leaving its endpoint too, on any node.
+            EndpointPlan next = Eligibility.byHash(upstream, sessionId, excludedMask);
+            return next == null ? kept : next;
+        }
         this.random = Rendezvous.mix(random);
         weigh(upstream, excludedMask, panic);
         BalancerState state = turns(upstream);

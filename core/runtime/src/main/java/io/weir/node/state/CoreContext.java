@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,29 @@ public interface CoreContext extends FilterContext {
 
     @Nullable
     String stuckTo();
+
+    /** Sets what gives the id of the request's session by key. It is asked only if the request leaves the session's endpoint. */
+    default void setSessionId(LongSupplier id) {}
+
+    /** 0 if the request has no session by key. */
+    default long sessionId() {
+        return 0;
+    }
+
+    /** Whether no connection could be made to the endpoint of the request's session. */
+    default boolean hasLostSession() {
+        return false;
+    }
+
+    /** As {@code response().translate}, but a response that it does not want costs no translation. */
+    default void translateLate(LateTranslation translation) {
+        response().translate(translation);
+    }
+
+    interface LateTranslation extends Supplier<ResponseTranslation> {
+        /** The translation may also get other responses. */
+        boolean translates(ParsedResponse head);
+    }
 
     /** Sets the sticky cookie of the response. A retry replaces it. */
     void setSessionCookie(String headerValue);

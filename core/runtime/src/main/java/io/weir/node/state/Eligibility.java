@@ -1,6 +1,7 @@
 package io.weir.node.state;
 
 import io.weir.config.model.Upstream;
+import io.weir.protocol.hash.Rendezvous;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which endpoints may get a request: by health, priority, region and zone. */
@@ -134,6 +135,30 @@ public final class Eligibility {
             }
         }
         return null;
+    }
+
+    /**
+     * The endpoint for a session that no node can choose for all, as when it has lost its own. It is the same on all nodes that have the
+     * same endpoints available. Null if there is none.
+     */
+    public static @Nullable EndpointPlan byHash(UpstreamPlan upstream, long session, long excluded) {
+        EndpointPlan[] endpoints = upstream.endpoints();
+        int[] weights = new int[endpoints.length];
+        weigh(endpoints, excluded, panic(upstream), "", weights);
+        boolean takesFirst = upstream.model().balance().kind() == Upstream.Balance.Kind.FIRST;
+        EndpointPlan best = null;
+        double bestScore = 0;
+        for (int i = 0; i < endpoints.length; i++) {
+            if (weights[i] > 0) {
+                long rank = Rendezvous.rank(Rendezvous.hash(endpoints[i].id()), session);
+                double score = takesFirst ? 0 : Rendezvous.weighted(rank, weights[i]);
+                if (best == null || score > bestScore) {
+                    best = endpoints[i];
+                    bestScore = score;
+                }
+            }
+        }
+        return best;
     }
 
     /** Whether a session stays with its endpoint. */

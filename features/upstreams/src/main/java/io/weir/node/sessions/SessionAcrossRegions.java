@@ -1,6 +1,6 @@
 package io.weir.node.sessions;
 
-import io.weir.node.sessions.decide.SessionTable;
+import io.weir.node.sessions.decide.Assignment;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.Eligibility;
 import io.weir.node.state.EndpointPlan;
@@ -26,13 +26,13 @@ record SessionAcrossRegions(SessionService gateway, SessionService region, CoreC
         }
         String own = region.cached(upstream(), key);
         if (own != null && isUsable(own)) {
-            if (shared != null && !shared.equals(SessionTable.ELSEWHERE)) {
+            if (shared != null && !shared.equals(Assignment.NOWHERE)) {
                 exchange.stickTo(own);
                 return Outcome.CONTINUE;
             }
             return propose(own, shared);
         }
-        EndpointPlan proposed = exchange.propose(exchange.upstream());
+        EndpointPlan proposed = StickyFilter.propose(gateway, exchange, key, own);
         if (proposed != null) {
             return propose(proposed.id(), shared);
         }
@@ -59,7 +59,7 @@ record SessionAcrossRegions(SessionService gateway, SessionService region, CoreC
             if (shared.equals(proposed) || isUsable(shared)) {
                 follow(shared);
                 exchange.resume(Outcome.CONTINUE);
-            } else if (mayMove && (own.equals(shared) || shared.equals(SessionTable.ELSEWHERE))) {
+            } else if (mayMove && (own.equals(shared) || shared.equals(Assignment.NOWHERE))) {
                 assign(gateway, proposed, shared, moved -> onShared(moved, proposed, false));
             } else if (isUsable(own)) {
                 resume(own);
@@ -82,7 +82,16 @@ record SessionAcrossRegions(SessionService gateway, SessionService region, CoreC
     }
 
     private void assign(SessionService sessions, String proposed, @Nullable String lost, Consumer<String> then) {
-        sessions.assign(upstream(), key, proposed, lost, exchange.loop(), then);
+        sessions.assign(
+                upstream(),
+                key,
+                proposed,
+                lost,
+                exchange.loop(),
+                found -> then.accept(
+                        found.equals(SessionService.BY_HASH)
+                                ? StickyFilter.byHashOr(exchange.upstream(), key, proposed)
+                                : found));
     }
 
     private boolean isUsable(String endpoint) {

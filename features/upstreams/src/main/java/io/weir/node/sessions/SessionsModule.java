@@ -33,18 +33,17 @@ public final class SessionsModule implements NodeModule {
                 ClusterSessions.start(
                         node.system(),
                         node.calls(),
-                        node.snapshots(),
+                        SessionTerms.of(node.snapshots()),
                         node.settings().dataDir()));
         sessions.registerMetrics(node.metrics());
-        node.addWarning(sessions::warning);
+        node.addWarnings(sessions::warnings);
         node.provide(SessionService.class, sessions);
-        node.provide(SessionService.SessionQuery.class, sessions);
+        node.provide(SessionAdmin.class, sessions.admin(node.snapshots()));
     }
 
     @Override
     public void addAdmin(AdminParts admin) {
-        admin.add(new SessionResource(
-                admin.config(), admin.get(SessionService.SessionQuery.class), admin.get(ConsumerKeys.class)));
+        admin.add(new SessionResource(admin.config(), admin.get(SessionAdmin.class), admin.get(ConsumerKeys.class)));
     }
 
     @Override

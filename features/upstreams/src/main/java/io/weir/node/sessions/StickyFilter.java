@@ -1,7 +1,7 @@
 package io.weir.node.sessions;
 
 import io.weir.config.model.Upstream.Sticky;
-import io.weir.node.sessions.decide.SessionTable;
+import io.weir.node.sessions.decide.Assignment;
 import io.weir.node.state.CoreContext;
 import io.weir.node.state.DryRun;
 import io.weir.node.state.Eligibility;
@@ -24,14 +24,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Key-based session affinity: selects the upstream, then the endpoint assigned by the session's owner node. Only a
  * session's first request, or the first after losing its endpoint, waits for the owner. Requests without the key are
- * balanced normally. {@link SessionLearner} assigns the keys that responses issue.
+ * balanced normally. {@link SessionWatch} follows what then becomes of the session.
  */
 public final class StickyFilter implements Filter {
-    static final int MAX_KEY_BYTES = 512;
-
     private final SessionService sessionService;
     private final Map<Sticky.Learned, KeyReader> readers = new HashMap<>();
-    private final Map<Sticky.Learned, SessionLearner.IssuedKey> issuedKeys = new HashMap<>();
+    private final Map<Sticky.Learned, IssuedKey> issuedKeys = new HashMap<>();
 
     public StickyFilter(SessionService sessionService, UpstreamPlan[] targets, byte[] routeKey) {
         this.sessionService = sessionService;
@@ -39,7 +37,7 @@ public final class StickyFilter implements Filter {
             Sticky.Learned learned = learned(target);
             if (learned != null) {
                 readers.put(learned, KeyReader.of(learned.key(), routeKey));
-                issuedKeys.computeIfAbsent(learned, _ -> SessionLearner.IssuedKey.of(learned.key()));
+                issuedKeys.computeIfAbsent(learned, _ -> IssuedKey.of(learned.key()));
             }
         }
     }
@@ -48,12 +46,12 @@ public final class StickyFilter implements Filter {
         return learned(upstream) != null;
     }
 
-    private static Sticky.@Nullable Learned learned(UpstreamPlan upstream) {
+    static Sticky.@Nullable Learned learned(UpstreamPlan upstream) {
         return upstream.model().sticky().orElse(null) instanceof Sticky.Learned learned ? learned : null;
     }
 
-    static boolean isRegional(@Nullable UpstreamPlan upstream) {
-        Sticky.Learned learned = upstream == null ? null : learned(upstream);
+    private static boolean isRegional(UpstreamPlan upstream) {
+        Sticky.Learned learned = learned(upstream);
         return learned != null && learned.scope().isRegional();
     }
 
@@ -76,7 +74,7 @@ public final class StickyFilter implements Filter {
             UpstreamPlan upstream = split.upstreams()[i];
             String key = split.hasWeight(i) ? sessionKey(exchange, upstream) : null;
             String cached = key == null ? null : sessionsOf(upstream).cached(upstream.name(), key);
-            if (cached != null && !cached.equals(SessionTable.ELSEWHERE)) {
+            if (cached != null && !cached.equals(Assignment.NOWHERE)) {
                 exchange.sendTo(upstream);
                 return true;
             }
@@ -91,29 +89,28 @@ public final class StickyFilter implements Filter {
             UpstreamPlan upstream = split.upstreams()[i];
             String key = sessionKey(exchange, upstream);
             String cached = key == null ? null : sessionsOf(upstream).cached(upstream.name(), key);
-            if (key != null && !SessionTable.ELSEWHERE.equals(cached)) {
+            if (key != null && !Assignment.NOWHERE.equals(cached)) {
                 boolean hasWeight = split.hasWeight(i);
                 int index = i;
                 // A session at an upstream without weight ends, or the client would go back when the weight returns.
-                sessionsOf(upstream)
-                        .assign(upstream.name(), key, SessionTable.ELSEWHERE, null, exchange.loop(), found -> {
-                            boolean isHere = !found.equals(SessionTable.ELSEWHERE);
-                            if (isHere && hasWeight) {
-                                exchange.sendTo(upstream);
-                            }
-                            if (isHere && !hasWeight) {
-                                sessionsOf(upstream)
-                                        .assign(
-                                                upstream.name(),
-                                                key,
-                                                SessionTable.ELSEWHERE,
-                                                found,
-                                                exchange.loop(),
-                                                _ -> exchange.resume(findUpstream(exchange, index + 1)));
-                            } else {
-                                exchange.resume(isHere ? findEndpoint(exchange) : findUpstream(exchange, index + 1));
-                            }
-                        });
+                sessionsOf(upstream).assign(upstream.name(), key, Assignment.NOWHERE, null, exchange.loop(), found -> {
+                    boolean isHere = !found.equals(Assignment.NOWHERE);
+                    if (isHere && hasWeight) {
+                        exchange.sendTo(upstream);
+                    }
+                    if (isHere && !hasWeight) {
+                        sessionsOf(upstream)
+                                .assign(
+                                        upstream.name(),
+                                        key,
+                                        Assignment.NOWHERE,
+                                        found,
+                                        exchange.loop(),
+                                        _ -> exchange.resume(findUpstream(exchange, index + 1)));
+                    } else {
+                        exchange.resume(isHere ? findEndpoint(exchange) : findUpstream(exchange, index + 1));
+                    }
+                });
                 return Outcome.WAIT;
             }
         }
@@ -131,23 +128,25 @@ public final class StickyFilter implements Filter {
     private Outcome findEndpoint(CoreContext exchange) {
         UpstreamPlan upstream = exchange.upstream();
         String key = sessionKey(exchange, exchange.upstream());
-        SessionLearner.IssuedKey issued = issuedKeys.get(learned(upstream));
-        if (issued != null) {
-            new SessionLearner(sessionsOf(upstream), exchange, issued, key).watch();
+        Sticky.Learned learned = learned(upstream);
+        IssuedKey issued = issuedKeys.get(learned);
+        SessionService near = sessionService.ofRegion().orElse(null);
+        boolean spansRegions = near != null && !isRegional(upstream);
+        if (learned != null && (issued != null || key != null)) {
+            new SessionWatch(sessionsOf(upstream), exchange, upstream, issued, key, !spansRegions).begin();
         }
         if (key == null) {
             return Outcome.CONTINUE;
         }
         String cached = sessionsOf(upstream).cached(upstream.name(), key);
-        SessionService near = sessionService.ofRegion().orElse(null);
-        if (near != null && !isRegional(upstream)) {
+        if (near != null && spansRegions) {
             return new SessionAcrossRegions(sessionService, near, exchange, key).find(cached);
         }
         if (cached != null && Eligibility.keepsSession(upstream, cached)) {
             exchange.stickTo(cached);
             return Outcome.CONTINUE;
         }
-        EndpointPlan proposed = exchange.propose(upstream);
+        EndpointPlan proposed = propose(sessionsOf(upstream), exchange, key, cached);
         if (proposed == null) {
             if (cached != null) {
                 exchange.stickTo(cached); // it may be draining with no other endpoint available
@@ -156,6 +155,26 @@ public final class StickyFilter implements Filter {
         }
         assign(exchange, upstream, key, proposed.id(), cached, true);
         return Outcome.WAIT;
+    }
+
+    /**
+     * A move follows the hash, as the retries of requests that are still on their way to the lost endpoint do. Null if no endpoint is
+     * available.
+     */
+    static @Nullable EndpointPlan propose(
+            SessionService sessions, CoreContext exchange, String key, @Nullable String lost) {
+        UpstreamPlan upstream = exchange.upstream();
+        boolean moves = lost != null && !lost.equals(Assignment.NOWHERE);
+        return moves || sessions.followsHash(upstream.name()) ? byHash(upstream, key) : exchange.propose(upstream);
+    }
+
+    static String byHashOr(UpstreamPlan upstream, String key, String other) {
+        EndpointPlan hashed = byHash(upstream, key);
+        return hashed == null ? other : hashed.id();
+    }
+
+    private static @Nullable EndpointPlan byHash(UpstreamPlan upstream, String key) {
+        return Eligibility.byHash(upstream, SessionTerms.id(learned(upstream), key), 0);
     }
 
     private @Nullable String sessionKey(CoreContext exchange, UpstreamPlan upstream) {
@@ -187,7 +206,7 @@ public final class StickyFilter implements Filter {
         String cached = key == null
                 ? null
                 : sessionsOf(exchange.upstream()).cached(exchange.upstream().name(), key);
-        if (cached != null && !cached.equals(SessionTable.ELSEWHERE)) {
+        if (cached != null && !cached.equals(Assignment.NOWHERE)) {
             exchange.stickTo(cached);
             note.accept("the sticky session is at " + cached);
         } else if (key != null) {
@@ -205,9 +224,15 @@ public final class StickyFilter implements Filter {
             @Nullable String lost,
             boolean again) {
         sessionsOf(upstream).assign(upstream.name(), key, proposed, lost, exchange.loop(), assigned -> {
+            if (assigned.equals(SessionService.BY_HASH)) {
+                exchange.stickTo(byHashOr(upstream, key, proposed));
+                exchange.resume(Outcome.CONTINUE);
+                return;
+            }
             boolean kept = assigned.equals(proposed) || Eligibility.keepsSession(upstream, assigned);
             if (!kept && again) {
-                assign(exchange, upstream, key, proposed, assigned, false);
+                String next = assigned.equals(Assignment.NOWHERE) ? proposed : byHashOr(upstream, key, proposed);
+                assign(exchange, upstream, key, next, assigned, false);
                 return;
             }
             exchange.stickTo(kept ? assigned : proposed);
@@ -225,8 +250,8 @@ public final class StickyFilter implements Filter {
 
     static String text(byte[] array, int start, int end) {
         // Clients control the key length, and nodes store many keys.
-        return end - start <= MAX_KEY_BYTES
+        return end - start <= SessionTerms.MAX_KEY_BYTES
                 ? new String(array, start, end - start, StandardCharsets.ISO_8859_1)
-                : "sha256:" + HexFormat.of().formatHex(Sha256.scratch(array, start, end));
+                : SessionTerms.DIGEST + HexFormat.of().formatHex(Sha256.scratch(array, start, end));
     }
 }

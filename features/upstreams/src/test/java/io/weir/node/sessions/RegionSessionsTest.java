@@ -2,12 +2,13 @@ package io.weir.node.sessions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.weir.config.model.Reach;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.Members;
-import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.testkit.InProcessCluster;
 import io.weir.policy.api.testkit.Await;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,15 +30,20 @@ class RegionSessionsTest {
                 system -> nodes.add(ClusterSessions.start(
                         system,
                         ClusterCalls.start(system),
-                        _ -> 600_000,
-                        _ -> true,
-                        directory.resolve("sessions-" + nodes.size()),
-                        KeyCapacity.ofHeap(3))))) {
+                        UpstreamFakes.terms(Duration.ofMinutes(10), Reach.REGION),
+                        ClusterSessionsTest.folder(directory, nodes.size()))))) {
             ActorSystem<Void> edge =
                     cluster.startEdge(() -> List.of(cluster.system(0).address()), InProcessCluster.rolesIn("eu"));
             for (ActorSystem<Void> system : List.of(edge, cluster.system(2))) {
                 Await.until(() -> "four members", () -> Members.of(system).up().size() == 4);
             }
+            Await.until(
+                    () -> "all have their keepers",
+                    () -> nodes.stream()
+                            .allMatch(node -> !node.followsHash("u")
+                                    && node.ofRegion()
+                                            .filter(own -> !own.followsHash("u"))
+                                            .isPresent()));
             List<SessionService> near =
                     nodes.stream().map(node -> node.ofRegion().orElseThrow()).toList();
 
@@ -46,13 +52,7 @@ class RegionSessionsTest {
             assertThat(assign(near.get(3), "k", "eu:1", null)).isEqualTo("eu:1");
             assertThat(assign(near.get(2), "k", "eu:2", null)).isEqualTo("eu:1");
             assertThat(assign(near.get(2), "k", "eu:2", "eu:1")).isEqualTo("eu:2");
-            Await.until(
-                    () -> "a session in each region",
-                    () -> nodes.get(0)
-                            .sessions("u", 0)
-                            .handle((view, failure) -> failure == null && view.count() == 2)
-                            .toCompletableFuture()
-                            .join());
+            assertThat(List.of(0, 3)).allMatch(node -> ClusterSessionsTest.count(nodes.get(node)) == 1);
 
             Await.until(
                     () -> "a session from before the regions",

@@ -65,7 +65,7 @@ final class StickyFilterTest {
 
     @Test
     void longKeysAreRememberedByTheirDigest() {
-        String key = "k".repeat(StickyFilter.MAX_KEY_BYTES);
+        String key = "k".repeat(SessionTerms.MAX_KEY_BYTES);
         sessions.responses.addAll(List.of(TestUpstream.id(1), TestUpstream.id(1), TestUpstream.id(1)));
         filter.onRequest(exchange("GET /a HTTP/1.1\r\nX-Session: " + key));
         filter.onRequest(exchange("GET /a HTTP/1.1\r\nX-Session: " + key + "1"));
@@ -83,8 +83,7 @@ final class StickyFilterTest {
         sessions.responses.add(TestUpstream.id(1));
         TestExchange exchange = exchange(WITH_KEY);
         assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.WAIT);
-        assertThat(sessions.asked)
-                .containsExactly("orders s1 " + TestUpstream.id(1) + " instead of " + TestUpstream.id(2));
+        assertThat(sessions.asked).containsExactly("orders s1 " + byHash() + " instead of " + TestUpstream.id(2));
         assertThat(exchange.stuckTo()).isEqualTo(TestUpstream.id(1));
     }
 
@@ -97,13 +96,13 @@ final class StickyFilterTest {
         assertThat(sessions.asked)
                 .containsExactly(
                         "orders s1 " + TestUpstream.id(1) + " instead of null",
-                        "orders s1 " + TestUpstream.id(1) + " instead of " + TestUpstream.id(2));
+                        "orders s1 " + byHash() + " instead of " + TestUpstream.id(2));
         assertThat(exchange.stuckTo()).isEqualTo(TestUpstream.id(4));
 
         sessions.responses.addAll(List.of(TestUpstream.id(2), TestUpstream.id(2)));
         TestExchange stubborn = exchange(WITH_KEY);
         filter.onRequest(stubborn);
-        assertThat(stubborn.stuckTo()).as("it goes on without the owner").isEqualTo(TestUpstream.id(1));
+        assertThat(stubborn.stuckTo()).as("it goes on without the owner").isEqualTo(byHash());
         assertThat(stubborn.resumed()).isEqualTo(Outcome.CONTINUE);
     }
 
@@ -124,10 +123,10 @@ final class StickyFilterTest {
         sessions.responses.add(TestUpstream.id(1));
         TestExchange exchange = exchange(WITH_KEY);
         assertThat(filter.onRequest(exchange)).isEqualTo(Outcome.WAIT);
-        assertThat(sessions.asked)
-                .containsExactly("orders s1 " + TestUpstream.id(1) + " instead of " + TestUpstream.id(2));
+        assertThat(sessions.asked).containsExactly("orders s1 " + byHash() + " instead of " + TestUpstream.id(2));
         assertThat(exchange.stuckTo()).isEqualTo(TestUpstream.id(1));
 
+        List.of(upstream.endpoints()).forEach(endpoint -> endpoint.status().setDraining(true));
         TestExchange alone = TestExchange.to(upstream, WITH_KEY);
         assertThat(filter.onRequest(alone)).isEqualTo(Outcome.CONTINUE);
         assertThat(alone.stuckTo()).isEqualTo(TestUpstream.id(2));
@@ -138,7 +137,7 @@ final class StickyFilterTest {
         sessions.cached = "10.9.9.9:80";
         sessions.responses.add(TestUpstream.id(1));
         filter.onRequest(exchange(WITH_KEY));
-        assertThat(sessions.asked).containsExactly("orders s1 " + TestUpstream.id(1) + " instead of 10.9.9.9:80");
+        assertThat(sessions.asked).containsExactly("orders s1 " + byHash() + " instead of 10.9.9.9:80");
     }
 
     @Test
@@ -165,15 +164,15 @@ final class StickyFilterTest {
         assertThat(endpointOf(far, 1)).isEqualTo(TestUpstream.id(1));
         assertThat(endpointOf(far, 2)).as("the substitute stays").isEqualTo(TestUpstream.id(1));
         upstream.endpoints()[0].status().setUsable(false);
-        assertThat(endpointOf(far, 2)).isEqualTo(TestUpstream.id(2));
+        assertThat(endpointOf(far, 2)).isEqualTo(byHash());
         assertThat(shared).containsEntry("s1", "10.9.9.9:80");
 
         shared.put("s1", TestUpstream.id(3));
         assertThat(endpointOf(far, 4)).isEqualTo(TestUpstream.id(3));
         upstream.endpoints()[0].status().setUsable(true);
         upstream.endpoints()[2].status().setUsable(false);
-        assertThat(endpointOf(far, 4)).isEqualTo(TestUpstream.id(4));
-        assertThat(shared).containsEntry("s1", TestUpstream.id(4));
+        assertThat(endpointOf(far, 4)).isEqualTo(byHash()).isNotEqualTo(TestUpstream.id(3));
+        assertThat(shared).containsEntry("s1", byHash());
     }
 
     @Test
@@ -188,6 +187,11 @@ final class StickyFilterTest {
                 .onRequest(TestExchange.to(regional, WITH_KEY).proposing(regional.endpoints()[0]));
         assertThat(region.endpoints()).containsOnlyKeys("s1");
         assertThat(gateway.endpoints()).isEmpty();
+    }
+
+    /** Where the session moves. */
+    private String byHash() {
+        return StickyFilter.byHashOr(upstream, "s1", "none");
     }
 
     private @Nullable String endpointOf(StickyFilter sticky, int proposed) {

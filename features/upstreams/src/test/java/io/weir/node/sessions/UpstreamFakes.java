@@ -1,5 +1,8 @@
 package io.weir.node.sessions;
 
+import io.weir.config.model.Reach;
+import io.weir.config.model.RequestKey;
+import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.admin.FakeNode;
 import io.weir.node.configuration.Rollbacks;
 import io.weir.node.discovery.RegistrationService;
@@ -10,9 +13,11 @@ import io.weir.node.rollouts.RolloutCounters;
 import io.weir.node.state.NodeServices;
 import io.weir.node.support.ReplicationResult;
 import io.weir.node.testkit.FakeServices;
-import io.weir.protocol.admin.SessionsView;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -48,15 +53,48 @@ public final class UpstreamFakes implements FakeServices, FakeNode.Feature {
     @Override
     public void addTo(FakeNode node) {
         node.provide(HealthService.class, node.provide(FakeHealth.class, new FakeHealth()));
-        node.provide(
-                SessionService.SessionQuery.class,
-                (upstream, _) -> CompletableFuture.completedFuture(
-                        new SessionsView(upstream, 7, List.of(new SessionsView.Session("k", "127.0.0.1:9001")))));
+        node.provide(SessionAdmin.class, new OneSession());
         node.provide(RegistrationService.class, new NoRegistrations());
         node.provide(
                 ClusterRollouts.class,
                 new ClusterRollouts(
                         node.logCalls, node, new RolloutCounters(_ -> 0), new Rollbacks(), InstantSource.system()));
+    }
+
+    /** Lists the key {@code k}, and counts more. */
+    private static final class OneSession implements SessionAdmin {
+        private static final String ENDPOINT = "127.0.0.1:9001";
+
+        @Override
+        public CompletionStage<Page> list(Selection selection) {
+            return CompletableFuture.completedFuture(
+                    new Page(Map.of(ENDPOINT, 7L), List.of(new Session(SessionTerms.id(null, "k"), "k", ENDPOINT))));
+        }
+
+        @Override
+        public List<String> endpoints(String upstream, boolean onlyUsable) {
+            return List.of(ENDPOINT);
+        }
+
+        @Override
+        public boolean mayChange(String upstream) {
+            return true;
+        }
+
+        @Override
+        public CompletionStage<Optional<String>> move(String upstream, Session session, String to) {
+            return CompletableFuture.completedFuture(Optional.of(to));
+        }
+    }
+
+    /** Those of a header, for each upstream. */
+    public static SessionTerms terms(Duration idle, Reach scope) {
+        Sticky.Learned sticky = new Sticky.Learned(new RequestKey(RequestKey.Kind.HEADER, "X-Session"), idle, scope);
+        return _ -> sticky;
+    }
+
+    public static SessionTerms terms() {
+        return terms(Duration.ofMinutes(10), Reach.GATEWAY_BY_DEFAULT);
     }
 
     private static final class NoRegistrations implements RegistrationService {

@@ -45,6 +45,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,8 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     private final Background background;
     private @Nullable UpstreamPlan target;
     private @Nullable String stuckTo;
+    private @Nullable LongSupplier sessionId;
+    boolean lostSession;
     private @Nullable AcceptedToken token;
     private boolean forwardsToken;
     private @Nullable String callerPlace;
@@ -124,6 +127,8 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         target = null;
         elsewhere = false;
         stuckTo = null;
+        sessionId = null;
+        lostSession = false;
         failover = null;
         timesSentElsewhere = timesSent;
         once = false;
@@ -388,6 +393,26 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
     @Override
     public @Nullable String stuckTo() {
         return stuckTo;
+    }
+
+    @Override
+    public void setSessionId(LongSupplier id) {
+        sessionId = id;
+    }
+
+    @Override
+    public long sessionId() {
+        return sessionId == null ? 0 : sessionId.getAsLong();
+    }
+
+    @Override
+    public boolean hasLostSession() {
+        return lostSession;
+    }
+
+    @Override
+    public void translateLate(LateTranslation translation) {
+        exchange.response.late = translation;
     }
 
     @Override
@@ -692,6 +717,8 @@ final class ExchangeContext implements CoreContext, Routing.Sessions {
         failover = null;
         denied = null;
         stuckTo = null;
+        sessionId = null;
+        lostSession = false;
         timesSentElsewhere = timesSent;
         slots.releaseFrom(failoverSlots);
         exchange.response.startOver(failoverHeaders);

@@ -115,6 +115,7 @@ final class LocalResponder {
             exchange.decision.failOver();
             return;
         }
+        exchange.response.sessionCookie = null; // a session begins only at an endpoint that has responded
         WatchedResponse watch = exchange.response.watched;
         if (watch != null && problem.status() >= 500 && watch.problem(problem.status(), exchange.context)) {
             sendStored();

@@ -1,6 +1,7 @@
 package io.weir.node.dataplane.exchange;
 
 import io.weir.node.coding.DecompressedResponse;
+import io.weir.node.state.CoreContext;
 import io.weir.node.state.decide.LocationRewriter;
 import io.weir.policy.api.ClientResponse;
 import io.weir.policy.api.ResponseObserver;
@@ -32,6 +33,9 @@ final class ResponseChanges implements ClientResponse {
 
     /** The first one is nearest to the client. */
     final List<Supplier<ResponseTranslation>> translations = new ArrayList<>(0);
+
+    /** Joins the {@link #translations} when it is needed. */
+    CoreContext.@Nullable LateTranslation late;
 
     @Nullable
     LocalResponse local;
@@ -81,6 +85,7 @@ final class ResponseChanges implements ClientResponse {
 
     void clear() {
         translations.clear();
+        late = null;
         meters = 0;
         metered = false;
         local = null;
@@ -149,6 +154,13 @@ final class ResponseChanges implements ClientResponse {
     @Nullable
     LocationRewriter relocation() {
         return hasOwnRelocation ? ownRelocation : exchange.preparedRoute().relocation;
+    }
+
+    void takeLate() {
+        if (late != null) {
+            translations.add(translations.size() - meters, late);
+            late = null;
+        }
     }
 
     /** For a failover: forgets the added headers from that length on, and meters again. */

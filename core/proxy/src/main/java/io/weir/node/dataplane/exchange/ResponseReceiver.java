@@ -52,8 +52,9 @@ final class ResponseReceiver implements ResponseSink {
     /** The sink for the response on this stream, with the translations of the policies in front of this one. */
     ResponseSink sinkFor(UpstreamStream stream) {
         if (exchange.response.translations.isEmpty()) {
-            return this;
+            return exchange.response.late == null ? this : new LateSink(exchange.response, this, stream);
         }
+        exchange.response.takeLate();
         translated = new TranslatedResponse(exchange, this, stream, exchange.response.translations);
         return translated;
     }

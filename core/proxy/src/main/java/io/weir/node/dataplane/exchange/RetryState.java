@@ -267,11 +267,10 @@ final class RetryState {
     boolean plansRetry(UpstreamFailure failure, EndpointPlan endpoint, boolean replayable) {
         // The limits of this node say nothing against the endpoint, so a session does not leave it for them.
         boolean ownLimit = failure == UpstreamFailure.OVERLOADED || failure == UpstreamFailure.NO_SOCKET;
-        if (!(ownLimit && hasSessionAt(endpoint)) && preparesRetry(failure, endpoint, replayable)) {
-            return true;
+        if (failure == UpstreamFailure.CONNECT || failure == UpstreamFailure.CONNECT_TIMEOUT) {
+            exchange.context.lostSession |= hasSessionAt(endpoint);
         }
-        keepSession();
-        return false;
+        return !(ownLimit && hasSessionAt(endpoint)) && preparesRetry(failure, endpoint, replayable);
     }
 
     private boolean preparesRetry(UpstreamFailure failure, EndpointPlan endpoint, boolean replayable) {

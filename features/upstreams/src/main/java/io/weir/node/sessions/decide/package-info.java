@@ -1,4 +1,6 @@
-/** Assigns learned sessions to endpoints. Pure; the caller supplies the time. Start with {@code SessionTable}. */
+/**
+ * Assigns sticky sessions to endpoints, alike on all nodes. Pure; the caller supplies time and network. Start with {@link SessionNode}.
+ */
 @NullMarked
 package io.weir.node.sessions.decide;
 

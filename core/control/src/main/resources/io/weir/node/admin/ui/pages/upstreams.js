@@ -9,6 +9,7 @@ import { List, Search, Toggle } from '../lib/list.js';
 import { Source, Unconfigured } from '../lib/object.js';
 import { periodOf, PeriodPicker } from '../lib/period.js';
 import { ProblemsOf } from '../lib/problems.js';
+import { Sessions } from '../lib/sessions.js';
 import { Top, Totals, TrafficCharts, useSeries } from '../lib/traffic.js';
 
 // Usage by endpoint is kept for less than a day.
@@ -70,6 +71,7 @@ function Upstream({ id: name, query, status, user }) {
     <${Card} title="Endpoints, ${period.label}">
       <${Loaded} result=${result}>${() => html`<${Table} label="Endpoints" ...${{ columns, rows, rowKey }} empty="There are no endpoints." />`}<//>
     <//>
+    ${upstream && html`<${Sessions} upstream=${name} endpoints=${present} ...${{ query, user }} />`}
     ${series.data && html`<${TrafficCharts} report=${series.data} step=${period.step} ...${{ filters, status }} latencies=${slowest.length > 1 && period.step === 'minute' && latencies} />`}
     <div class="grid"><${ErrorsOf} ...${{ filters, period }} /><${Top} by="route" ...${{ filters, period }} /></div>
     ${upstream && html`<${Source} section="upstreams" ...${{ name, status }} />`}`;

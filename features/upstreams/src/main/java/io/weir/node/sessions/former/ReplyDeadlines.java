@@ -1,4 +1,4 @@
-package io.weir.node.sessions;
+package io.weir.node.sessions.former;
 
 import io.weir.node.state.decide.Patience;
 import io.weir.node.support.NodeClock;

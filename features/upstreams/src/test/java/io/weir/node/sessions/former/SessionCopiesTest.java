@@ -1,8 +1,8 @@
-package io.weir.node.sessions;
+package io.weir.node.sessions.former;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.sessions.former.PartitionTable.SessionKey;
 import io.weir.node.state.decide.KeyCapacity;
 import io.weir.node.testkit.LocalCalls;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
-package io.weir.node.sessions;
+package io.weir.node.sessions.former;
 
 import io.weir.node.cluster.Members;
-import io.weir.node.sessions.decide.SessionTable;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +31,7 @@ record SessionNodes(List<ActorRef<SessionDeskMessage>> cores, List<ActorRef<Sess
     /**
      * Where an owner sends an assignment: to the other core nodes, and to the edge nodes that may have an outdated one.
      *
-     * @param outdated as in {@link SessionTable.Result}
+     * @param outdated as in {@link PartitionTable.Result}
      */
     List<ActorRef<SessionDeskMessage>> recipients(int partition, long outdated) {
         List<ActorRef<SessionDeskMessage>> all =
@@ -58,7 +57,7 @@ record SessionNodes(List<ActorRef<SessionDeskMessage>> cores, List<ActorRef<Sess
 
     /** Of the node that has this actor. */
     static long bit(ActorRef<?> actor) {
-        return SessionTable.bit(actor.path().address());
+        return PartitionTable.bit(actor.path().address());
     }
 
     /** A reference within this node has no host. */

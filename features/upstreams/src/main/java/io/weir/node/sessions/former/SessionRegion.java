@@ -1,10 +1,10 @@
-package io.weir.node.sessions;
+package io.weir.node.sessions.former;
 
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.RegionMembers;
 import io.weir.node.cluster.Wire;
 import io.weir.node.control.session.PartitionEnvelope;
-import io.weir.node.sessions.SessionPartition.SessionPartitionCommand;
+import io.weir.node.sessions.former.SessionPartition.SessionPartitionCommand;
 import io.weir.node.state.NodeCalls;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import java.util.HashMap;

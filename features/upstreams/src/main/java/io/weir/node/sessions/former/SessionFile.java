@@ -1,6 +1,6 @@
-package io.weir.node.sessions;
+package io.weir.node.sessions.former;
 
-import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.sessions.former.PartitionTable.SessionKey;
 import io.weir.node.support.DamagedException;
 import io.weir.node.support.FileCheck;
 import io.weir.node.support.Quarantine;

@@ -1,12 +1,10 @@
-package io.weir.node.sessions;
+package io.weir.node.sessions.former;
 
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.MessageParts;
 import io.weir.node.cluster.Services;
 import io.weir.node.cluster.Wire;
-import io.weir.node.sessions.decide.SessionTable;
-import io.weir.node.sessions.decide.SessionTable.SessionKey;
-import io.weir.node.sessions.decide.UseReports;
+import io.weir.node.sessions.former.PartitionTable.SessionKey;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;
 import io.weir.protocol.cluster.SessionMessage.Session;
@@ -181,7 +179,7 @@ final class SessionAgent {
 
     /** The tables of the partitions that this node owns now, for the admin API. Thread-safe. */
     static final class OwnedSessions {
-        private final ConcurrentHashMap<Integer, SessionTable> tables = new ConcurrentHashMap<>();
+        private final ConcurrentHashMap<Integer, PartitionTable> tables = new ConcurrentHashMap<>();
 
         private final Runnable onChange;
 
@@ -202,18 +200,18 @@ final class SessionAgent {
             return List.copyOf(tables.keySet());
         }
 
-        void add(int partition, SessionTable table) {
+        void add(int partition, PartitionTable table) {
             tables.put(partition, table);
         }
 
-        void remove(int partition, SessionTable table) {
+        void remove(int partition, PartitionTable table) {
             tables.remove(partition, table);
         }
 
         SessionDeskMessage.Owned list(String upstream, int max) {
             long count = 0;
             List<Session> sessions = new ArrayList<>();
-            for (SessionTable table : tables.values()) {
+            for (PartitionTable table : tables.values()) {
                 count += table.count(upstream);
                 table.list(upstream, max - sessions.size())
                         .forEach(entry -> sessions.add(new Session(upstream, entry.getKey(), entry.getValue(), 0)));
@@ -223,7 +221,7 @@ final class SessionAgent {
 
         /** All assignments of all owned partitions. */
         long size() {
-            return tables.values().stream().mapToLong(SessionTable::size).sum();
+            return tables.values().stream().mapToLong(PartitionTable::size).sum();
         }
     }
 }

@@ -1,20 +1,20 @@
-package io.weir.node.sessions.decide;
+package io.weir.node.sessions.former;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.weir.node.sessions.decide.SessionTable.Result;
-import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.sessions.former.PartitionTable.Result;
+import io.weir.node.sessions.former.PartitionTable.SessionKey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class SessionTableTest {
+class PartitionTableTest {
     private static final long IDLE = 1_000;
     private static final SessionKey KEY = new SessionKey("orders", "alice");
 
-    private final SessionTable table = new SessionTable();
+    private final PartitionTable table = new PartitionTable();
 
     @Test
     void theFirstProposalWinsAndOthersFollow() {
@@ -81,7 +81,7 @@ class SessionTableTest {
     @Test
     void nodesThatFollowTheTableNeverDisagree() {
         Random random = new Random(7);
-        SessionTable shared = new SessionTable();
+        PartitionTable shared = new PartitionTable();
         Map<String, String> lastResponse = new HashMap<>();
         for (int step = 0; step < 20_000; step++) {
             String key = "k" + random.nextInt(20);

@@ -1,7 +1,7 @@
-package io.weir.node.sessions;
+package io.weir.node.sessions.former;
 
 import io.weir.node.cluster.MessageParts;
-import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.sessions.former.PartitionTable.SessionKey;
 import io.weir.node.state.NodeCalls;
 import io.weir.node.support.LogThrottle;
 import io.weir.node.support.OnDemandTask;
@@ -85,6 +85,9 @@ final class SessionCopies {
 
     /** The copy in the other scope, of a session whose scope has just changed. */
     volatile Function<SessionKey, @Nullable Copy> former = _ -> null;
+
+    /** The assignment that this release has made while no member had 0.7.0. */
+    volatile Function<SessionKey, @Nullable Copy> successor = _ -> null;
 
     /** For merged lookups. */
     private final OnDemandTask.Scheduler timer;
@@ -233,6 +236,14 @@ final class SessionCopies {
     /** This node's copy. Does not count as a use. */
     @Nullable
     Copy local(SessionKey key) {
+        Copy stored = stored(key);
+        Copy later = successor.apply(key);
+        return later != null && (stored == null || later.ageMillis < stored.ageMillis) ? later : stored;
+    }
+
+    /** The same without the {@link #successor}. */
+    @Nullable
+    Copy stored(SessionKey key) {
         Copy copy = own(key);
         return copy != null ? copy : former.apply(key);
     }

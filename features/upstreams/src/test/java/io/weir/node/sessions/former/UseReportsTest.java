@@ -1,4 +1,4 @@
-package io.weir.node.sessions.decide;
+package io.weir.node.sessions.former;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

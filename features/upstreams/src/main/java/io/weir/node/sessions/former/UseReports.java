@@ -1,4 +1,4 @@
-package io.weir.node.sessions.decide;
+package io.weir.node.sessions.former;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,11 +1,10 @@
-package io.weir.node.sessions;
+package io.weir.node.sessions.former;
 
 import io.weir.node.cluster.NodeScope;
-import io.weir.node.sessions.SessionAgent.OwnedSessions;
-import io.weir.node.sessions.SessionPartition.SessionPartitionCommand.Own;
-import io.weir.node.sessions.decide.SessionTable;
-import io.weir.node.sessions.decide.SessionTable.Result;
-import io.weir.node.sessions.decide.SessionTable.SessionKey;
+import io.weir.node.sessions.former.PartitionTable.Result;
+import io.weir.node.sessions.former.PartitionTable.SessionKey;
+import io.weir.node.sessions.former.SessionAgent.OwnedSessions;
+import io.weir.node.sessions.former.SessionPartition.SessionPartitionCommand.Own;
 import io.weir.protocol.cluster.SessionDeskMessage;
 import io.weir.protocol.cluster.SessionMessage;
 import java.time.Duration;
@@ -35,17 +34,14 @@ import org.apache.pekko.actor.typed.javadsl.StashBuffer;
  * crash.
  *
  * <p>A new owner first collects the nodes' cached sessions. That can miss some: a node may reply late or join later, and files
- * have only hashes of keys. So until the sessions from before its start have expired, it looks for a copy of each unknown key.
+ * have only hashes of keys. So it looks for a copy of each unknown key.
  *
  * <p>While its node has no room for another copy, it returns the proposal for a new key without keeping it.
  */
-final class SessionPartition {
+public final class SessionPartition {
     private static final int MAX_WAITING = 10_000;
     private static final Duration RECALL_BOUND = Duration.ofMillis(500);
     private static final Duration REMEMBER_BOUND = Duration.ofMillis(200);
-
-    /** Sent by sharding when the partition moves to another node. */
-    static final SessionPartitionCommand STOP = Own.STOP;
 
     private final int partition;
     private final OwnedSessions owned;
@@ -53,8 +49,7 @@ final class SessionPartition {
     private final SessionArbiter arbiter;
     private final Supplier<SessionNodes> agents;
     private final ActorContext<SessionPartitionCommand> context;
-    private final long startNanos = System.nanoTime();
-    private final SessionTable table = new SessionTable();
+    private final PartitionTable table = new PartitionTable();
 
     private final StashBuffer<SessionPartitionCommand> waiting;
     private final ActorRef<SessionMessage> self;
@@ -183,18 +178,16 @@ final class SessionPartition {
         } else {
             searching.put(key, new ArrayList<>(List.of(assign)));
             context.pipeToSelf(
-                    search(key, assign, now),
+                    search(key, assign),
                     (endpoint, failure) -> new SessionPartitionCommand.Searched(
                             key, failure == null ? endpoint : Optional.empty(), failure != null));
         }
     }
 
     /** Empty if the key is new and there is no room for it. */
-    private CompletionStage<Optional<String>> search(SessionKey key, SessionMessage.Assign assign, long now) {
+    private CompletionStage<Optional<String>> search(SessionKey key, SessionMessage.Assign assign) {
         var proposal = new SessionMessage.Session(key.upstream(), key.key(), assign.proposed(), assign.idleMillis());
-        CompletionStage<Optional<String>> found = now - startNanos > TimeUnit.MILLISECONDS.toNanos(assign.idleMillis())
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : copies.find(key, endpoint -> arbiter.choose(proposal, endpoint));
+        CompletionStage<Optional<String>> found = copies.find(key, endpoint -> arbiter.choose(proposal, endpoint));
         return found.thenCompose(copy -> copy.isPresent() || !copies.admit(key)
                 ? CompletableFuture.completedFuture(copy)
                 : arbiter.choose(proposal).thenApply(Optional::of));
@@ -291,7 +284,7 @@ final class SessionPartition {
     private record PendingReply(Runnable send, int missing, Runnable cancelDeadline) {}
 
     /** The protocol of a session partition. */
-    sealed interface SessionPartitionCommand {
+    public sealed interface SessionPartitionCommand {
         /** A message from a node. */
         record Wire(SessionMessage message) implements SessionPartitionCommand {}
 
