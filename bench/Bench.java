@@ -25,6 +25,7 @@ final class Bench {
             case "customers" -> new CustomersBench(options).run();
             case "warm-up" -> new WarmUpBench(options).run();
             case "steady" -> new SteadyBench(options).run();
+            case "sessions" -> new SessionBench(options).run();
             case "changes" -> new ChangeBench(options).run();
             case "loops" -> new LoopsBench(options).run();
             case "kubernetes" -> new KubernetesBench(options).run();

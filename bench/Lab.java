@@ -290,6 +290,11 @@ final class Lab implements AutoCloseable {
         return text;
     }
 
+    /** A program of the JDK. */
+    static String tool(String name) {
+        return Path.of(System.getProperty("java.home"), "bin", name).toString();
+    }
+
     static double median(List<Double> values) {
         double[] sorted =
                 values.stream().mapToDouble(Double::doubleValue).sorted().toArray();

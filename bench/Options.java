@@ -7,7 +7,7 @@ import java.util.Map;
 /**
  * What was asked for.
  *
- * @param rows the groups of {@link RequestBench}; or rows of {@link PolicyBench}, {@link ClusterBench}, {@link KubernetesBench} or {@link OverloadBench}, where none means all; or the folder for {@link RuleSetBench}
+ * @param rows the groups of {@link RequestBench}; or rows of {@link PolicyBench}, {@link ClusterBench}, {@link KubernetesBench}, {@link SessionBench} or {@link OverloadBench}, where none means all; or the folder for {@link RuleSetBench}
  * @param releases the folders of the distributions to measure, by name
  */
 record Options(
@@ -44,6 +44,7 @@ record Options(
                     || kind.equals("rule-set") && rows.isEmpty() && !args[i].startsWith("--")
                     || kind.equals("protection") && ProtectionBench.NAMES.contains(args[i])
                     || kind.equals("kubernetes") && KubernetesBench.ROWS.contains(args[i])
+                    || kind.equals("sessions") && SessionBench.ROWS.contains(args[i])
                     || kind.equals("overload") && OverloadBench.ROWS.contains(args[i])) {
                 rows.add(args[i]);
                 continue;
@@ -63,6 +64,7 @@ record Options(
                         "cluster",
                         "budget",
                         "customers",
+                        "sessions",
                         "steady",
                         "warm-up",
                         "changes",

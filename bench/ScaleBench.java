@@ -115,9 +115,9 @@ final class ScaleBench {
         Path source = options.root().resolve("features/limits/src/test/java/io/weir/node/limits/OwnerLoad.java");
         String classes = lab.work.resolve("owner-load").toString();
         String classPath = classes + ":" + options.home().resolve("lib") + "/*";
-        Lab.output(tool("javac"), "-nowarn", "-proc:none", "-d", classes, "-cp", classPath, source.toString());
+        Lab.output(Lab.tool("javac"), "-nowarn", "-proc:none", "-d", classes, "-cp", classPath, source.toString());
         List<String> command = new ArrayList<>(List.of(
-                tool("java"),
+                Lab.tool("java"),
                 "-XX:+UseSerialGC",
                 "-Xmx1g",
                 "-Xmn200m",
@@ -144,10 +144,6 @@ final class ScaleBench {
         }
     }
 
-    private static String tool(String name) {
-        return Path.of(System.getProperty("java.home"), "bin", name).toString();
-    }
-
     private void measure(Row row, Fleet fleet) throws IOException, InterruptedException {
         List<Fleet.Node> cores = fleet.nodes.subList(0, Fleet.CORES);
         List<Fleet.Node> edges = fleet.nodes.subList(Fleet.CORES, fleet.nodes.size());
@@ -163,11 +159,11 @@ final class ScaleBench {
 
         // Requests for the metrics are outside of the time in which CPU counts.
         Map<String, Double> messagesBefore = messagesSent(fleet);
-        ThreadTimes coresBefore = new ThreadTimes(cores);
-        ThreadTimes edgesBefore = new ThreadTimes(edges);
+        ThreadTimes coresBefore = ThreadTimes.ofNodes(cores);
+        ThreadTimes edgesBefore = ThreadTimes.ofNodes(edges);
         Load load = load(edges, row, seconds);
-        ThreadTimes coresAfter = new ThreadTimes(cores);
-        ThreadTimes edgesAfter = new ThreadTimes(edges);
+        ThreadTimes coresAfter = ThreadTimes.ofNodes(cores);
+        ThreadTimes edgesAfter = ThreadTimes.ofNodes(edges);
         Map<String, Double> sent = messagesSent(fleet);
         sent.replaceAll((type, count) -> (count - messagesBefore.getOrDefault(type, 0.0)) / seconds);
         double messages =
@@ -203,9 +199,9 @@ final class ScaleBench {
     }
 
     private double idleMillis(List<Fleet.Node> cores) throws IOException, InterruptedException {
-        ThreadTimes before = new ThreadTimes(cores);
+        ThreadTimes before = ThreadTimes.ofNodes(cores);
         Thread.sleep(options.quick() ? 2000 : 5000);
-        return new ThreadTimes(cores).since(before);
+        return ThreadTimes.ofNodes(cores).since(before);
     }
 
     private static Map<String, Double> messagesSent(Fleet fleet) throws IOException {
@@ -265,7 +261,7 @@ final class ScaleBench {
         Path file = Files.createDirectories(options.root().resolve("bench/results/tmp"))
                 .resolve(name + ".jfr");
         Lab.output(
-                tool("jcmd"),
+                Lab.tool("jcmd"),
                 "" + node.process.pid(),
                 "JFR.start",
                 "settings=profile",

@@ -17,12 +17,20 @@ final class ThreadTimes {
     private final Map<Path, Time> threads = new HashMap<>();
     private final long takenAt = System.nanoTime();
 
-    ThreadTimes(List<Fleet.Node> nodes) throws IOException {
-        for (Fleet.Node node : nodes) {
-            try (Stream<Path> tasks = Files.list(Path.of("/proc/" + node.process.pid() + "/task"))) {
-                tasks.forEach(this::read);
+    private ThreadTimes() {}
+
+    static ThreadTimes ofNodes(List<Fleet.Node> nodes) throws IOException {
+        return of(nodes.stream().map(node -> node.process).toList());
+    }
+
+    static ThreadTimes of(List<Process> processes) throws IOException {
+        ThreadTimes times = new ThreadTimes();
+        for (Process process : processes) {
+            try (Stream<Path> tasks = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
+                tasks.forEach(times::read);
             }
         }
+        return times;
     }
 
     private void read(Path task) {

@@ -42,7 +42,7 @@ run_bench() {
     "$(dirname -- "$(readlink -f -- "$java")")/javac" -nowarn -d "$classes" -cp "$home/lib/*" "$root"/bench/*.java ||
         fail "bench needs a JDK; $java has no compiler beside it."
     # The clients of the cluster's benchmark keep every result, and must leave the cores to the nodes.
-    case " $* " in *" cluster "* | *" budget "* | *" customers "* | *" overload "* | *" policies "* | *" protection "* | *" rule-set "* | *" kubernetes "*) flags="-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;; *) flags=-Xmx64m ;; esac
+    case " $* " in *" cluster "* | *" budget "* | *" sessions "* | *" customers "* | *" overload "* | *" policies "* | *" protection "* | *" rule-set "* | *" kubernetes "*) flags="-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1" ;; *) flags=-Xmx64m ;; esac
     # Pauses of the load generator would count as delays, so it gets a heap that needs no full collection.
     case " $* " in *" steady "* | *" warm-up "*) flags="-Xms512m -Xmx512m -Xmn32m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Dlogback.configurationFile=$root/bench/conf/quiet.xml" ;; esac
     isolated=

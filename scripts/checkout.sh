@@ -25,6 +25,7 @@ Develop it
   package policy-api                          publish the API for plugins to a Maven repository in target/repository
   bench [KIND] [--quick] [--beside DIR]       compare with nginx, HAProxy and Varnish on this machine
   bench cluster [ROW...]                      measure clusters of 3, 9 and 25 nodes on this machine
+  bench sessions [ROW...]                     measure sticky sessions on three nodes, beside HAProxy
   bench regions                               measure three regions that are 100 ms apart
   bench warm-up [--quick]                     measure the first seconds after readiness, beside HAProxy
   bench steady [--quick]                      measure delays under ordinary work, beside HAProxy
