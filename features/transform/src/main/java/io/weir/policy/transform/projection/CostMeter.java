@@ -40,10 +40,10 @@ final class CostMeter {
     private boolean usedUp;
 
     CostMeter(Projection.Budget budget) {
-        end = System.nanoTime() + budget.nanos;
-        left = budget.steps;
-        maxWeight = budget.weight;
-        operands = new long[budget.depth + 1];
+        end = System.nanoTime() + budget.time().toNanos();
+        left = budget.steps();
+        maxWeight = budget.weight();
+        operands = new long[budget.depth() + 1];
     }
 
     /** Propagates through the library, which may replace it with another exception. */

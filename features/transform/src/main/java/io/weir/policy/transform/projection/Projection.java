@@ -3,6 +3,7 @@ package io.weir.policy.transform.projection;
 import com.dashjoin.jsonata.JException;
 import com.dashjoin.jsonata.Jsonata;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.IdentityHashMap;
@@ -71,21 +72,14 @@ public final class Projection {
     private static final Pattern VARIABLE = Pattern.compile("\\$([A-Za-z][A-Za-z0-9]*)");
 
     /** The limits of one evaluation: see {@link CostMeter}. What fits the smaller one has the same result with the larger. */
-    public enum Budget {
+    public record Budget(long steps, long weight, int depth, Duration time) {
         /** For an expression that {@link #isSimple}. */
-        LOOP(2_000, 32_000, 50, 2),
-        WORKER(2_000_000, 8_000_000, 250, 2_000);
+        public static final Budget LOOP = new Budget(2_000, 32_000, 50, Duration.ofMillis(2));
 
-        final long steps;
-        final long weight;
-        final int depth;
-        final long nanos;
+        public static final Budget WORKER = new Budget(2_000_000, 8_000_000, 250, Duration.ofSeconds(2));
 
-        Budget(long steps, long weight, int depth, long millis) {
-            this.steps = steps;
-            this.weight = weight;
-            this.depth = depth;
-            nanos = millis * 1_000_000;
+        public Budget withTime(Duration other) {
+            return new Budget(steps, weight, depth, other);
         }
     }
 

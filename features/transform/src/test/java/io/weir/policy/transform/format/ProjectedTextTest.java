@@ -7,6 +7,7 @@ import io.weir.policy.transform.projection.Projection;
 import io.weir.policy.transform.projection.Projection.Budget;
 import io.weir.policy.transform.projection.Projection.ProjectionException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -14,11 +15,12 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 final class ProjectedTextTest {
+    private static final Budget UNTIMED = Budget.WORKER.withTime(Duration.ofHours(1));
     private static final String DAMAGE = "\"\\{}[],:e-0.a\u0000";
     private static final Projection WHOLE = Projection.of("$");
 
     private static void assertAgrees(byte[] json, int depth) throws BodyFault, ProjectionException {
-        Projection.Result direct = WHOLE.projectText(json, 1 << 20, depth, Budget.WORKER);
+        Projection.Result direct = WHOLE.projectText(json, 1 << 20, depth, UNTIMED);
         JsonNode tree;
         try {
             JsonCodec.read(json, depth);
@@ -28,7 +30,7 @@ final class ProjectedTextTest {
             return;
         }
         assertThat(JsonCodec.text(Objects.requireNonNull(direct).tree()))
-                .isEqualTo(JsonCodec.text(WHOLE.project(tree, 1 << 20, depth, Budget.WORKER)));
+                .isEqualTo(JsonCodec.text(WHOLE.project(tree, 1 << 20, depth, UNTIMED)));
     }
 
     @Test

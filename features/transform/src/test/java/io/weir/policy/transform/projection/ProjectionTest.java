@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.weir.policy.transform.projection.Projection.Budget;
 import io.weir.policy.transform.projection.Projection.ProjectionException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -20,6 +21,10 @@ import tools.jackson.databind.cfg.JsonNodeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 final class ProjectionTest {
+    // Without the backstop of the clock, which a busy machine reaches.
+    private static final Budget WORKER = Budget.WORKER.withTime(Duration.ofHours(1));
+    private static final Budget LOOP = Budget.LOOP.withTime(Duration.ofHours(1));
+
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
@@ -37,9 +42,9 @@ final class ProjectionTest {
     private static JsonNode project(String expression, String body) throws Exception {
         assertThat(Projection.mistake(expression)).isEmpty();
         Projection projection = Projection.of(expression);
-        JsonNode result = projection.project(json(body), MAX, 100, Budget.WORKER);
+        JsonNode result = projection.project(json(body), MAX, 100, WORKER);
         try {
-            assertThat(projection.project(json(body), MAX, 100, Budget.LOOP)).isEqualTo(result);
+            assertThat(projection.project(json(body), MAX, 100, LOOP)).isEqualTo(result);
         } catch (ProjectionException e) {
             assertThat(e.kind()).isEqualTo(ProjectionException.Kind.TOO_COSTLY);
         }
@@ -243,7 +248,7 @@ final class ProjectionTest {
         Projection projection = Projection.of(expression);
         JsonNode body = json(numbers(4_000));
 
-        assertThatThrownBy(() -> projection.project(body, MAX, 100, Budget.WORKER))
+        assertThatThrownBy(() -> projection.project(body, MAX, 100, WORKER))
                 .as(reason)
                 .isInstanceOfSatisfying(
                         ProjectionException.class,
@@ -259,7 +264,7 @@ final class ProjectionTest {
         JsonNode made = Projection.of(
                         "{ \"total\": $sum(lines.(price * amount)), \"skus\": lines.{ \"s\": sku, \"c\": $$.currency }"
                                 + " }")
-                .project(json(body.append("]}").toString()), MAX, 100, Budget.WORKER);
+                .project(json(body.append("]}").toString()), MAX, 100, WORKER);
         assertThat(made.get("total").intValue()).isEqualTo(50_000);
         assertThat(made.get("skus")).hasSize(10_000);
     }
@@ -272,7 +277,7 @@ final class ProjectionTest {
             List<Callable<JsonNode>> calls = new ArrayList<>();
             for (int i = 0; i < 400; i++) {
                 JsonNode body = json("{\"id\":" + i + ",\"list\":[1,2,3]}");
-                calls.add(() -> projection.project(body, MAX, 100, Budget.WORKER));
+                calls.add(() -> projection.project(body, MAX, 100, WORKER));
             }
             int i = 0;
             for (Future<JsonNode> made : threads.invokeAll(calls)) {
