@@ -35,6 +35,11 @@ public final class LogClient {
     /** A change that another node knows of is usually on its way. */
     private static final long PUSH_MILLIS = 150;
 
+    /** The most by which slow replies delay a repetition, and for how long after the last one. */
+    private static final long MAX_LAG_MILLIS = 1_600;
+
+    private static final long LAG_LASTS_MILLIS = 5_000;
+
     private static final long MAX_SYNC_PAUSE_MILLIS = 8_000;
     private static final long GAP_MILLIS = 30_000;
 
@@ -66,6 +71,8 @@ public final class LogClient {
     private long nextSyncMillis = Long.MIN_VALUE;
     private long syncPauseMillis = PUSH_MILLIS;
     private long relayUntilMillis = Long.MIN_VALUE;
+    private long lagMillis;
+    private long lagUntilMillis = Long.MIN_VALUE;
     private Wanted wanted = Wanted.CHANGES;
     private CompletableFuture<Void> ownTables = CompletableFuture.completedFuture(null);
     private boolean syncsElsewhere;
@@ -144,9 +151,10 @@ public final class LogClient {
     @SuppressWarnings("ArrayRecordComponent")
     private record Proposal(byte[] command, int claims, long endMillis, CompletableFuture<Optional<Written>> result) {}
 
-    private record Batch(List<Proposal> proposals, Frame.Propose frame, long repeatMillis) {}
+    private record Batch(List<Proposal> proposals, Frame.Propose frame, long sinceMillis, long repeatMillis) {}
 
-    private record Question(Runnable send, long repeatMillis, long endMillis, CompletableFuture<Frame> reply) {}
+    private record Question(
+            Runnable send, long sinceMillis, long repeatMillis, long endMillis, CompletableFuture<Frame> reply) {}
 
     private record Waiter(Position position, long sinceMillis, long endMillis, CompletableFuture<Void> reached) {}
 
@@ -424,7 +432,12 @@ public final class LogClient {
             long id = ++lastId;
             questions.put(
                     id,
-                    new Question(() -> send.accept(id), nextRepeatMillis(), loop.millis() + timeout.toMillis(), reply));
+                    new Question(
+                            () -> send.accept(id),
+                            loop.millis(),
+                            nextRepeatMillis(),
+                            loop.millis() + timeout.toMillis(),
+                            reply));
             send.accept(id);
             wake();
         });
@@ -432,12 +445,26 @@ public final class LogClient {
 
     /** One round trip to the leader, and up to two from there to a majority. */
     private long nextRepeatMillis() {
-        return loop.millis() + REPEAT_MILLIS + 3 * host.roundTripMillis();
+        return loop.millis()
+                + REPEAT_MILLIS
+                + 3 * host.roundTripMillis()
+                + (loop.millis() < lagUntilMillis ? lagMillis : 0);
+    }
+
+    /** Repetitions would make a slow log slower. One late reply may have been lost, so the lag grows step by step. */
+    private void noteReply(long sinceMillis) {
+        long late = loop.millis() - sinceMillis - REPEAT_MILLIS - 3 * host.roundTripMillis();
+        long before = loop.millis() < lagUntilMillis ? lagMillis : 0;
+        lagMillis = Math.clamp(2 * late, before / 2, Math.min(MAX_LAG_MILLIS, 2 * before + TICK_MILLIS));
+        lagUntilMillis = loop.millis() + LAG_LASTS_MILLIS;
     }
 
     private void onReply(long id, Frame reply) {
         Question question = questions.remove(id);
         if (question != null) {
+            if (!(reply instanceof Frame.Applied)) {
+                noteReply(question.sinceMillis());
+            }
             question.reply().complete(reply);
         }
     }
@@ -452,11 +479,11 @@ public final class LogClient {
             proposals.add(queued.remove());
         }
         byte[] commands = Cbor.list(proposals.stream().map(Proposal::command).toList());
-        send(proposals, new Frame.Propose(session, ++sequence, commands));
+        send(proposals, new Frame.Propose(session, ++sequence, commands), loop.millis());
     }
 
-    private void send(List<Proposal> proposals, Frame.Propose frame) {
-        batch = new Batch(proposals, frame, nextRepeatMillis() + frame.commands().length / BYTES_A_MILLI);
+    private void send(List<Proposal> proposals, Frame.Propose frame, long sinceMillis) {
+        batch = new Batch(proposals, frame, sinceMillis, nextRepeatMillis() + frame.commands().length / BYTES_A_MILLI);
         request(frame);
     }
 
@@ -466,6 +493,7 @@ public final class LogClient {
             return;
         }
         batch = null;
+        noteReply(sent.sinceMillis());
         Set<Integer> rejected = Set.copyOf(done.rejected());
         int end = 0;
         for (int i = 0; i < sent.proposals().size(); i++) {
@@ -640,14 +668,19 @@ public final class LogClient {
 
     private void repeat(long dueMillis) {
         if (batch != null && batch.repeatMillis() <= dueMillis) {
-            send(batch.proposals(), batch.frame());
+            send(batch.proposals(), batch.frame(), batch.sinceMillis());
         }
         questions.replaceAll((_, question) -> {
             if (question.repeatMillis() > dueMillis) {
                 return question;
             }
             question.send().run();
-            return new Question(question.send(), nextRepeatMillis(), question.endMillis(), question.reply());
+            return new Question(
+                    question.send(),
+                    question.sinceMillis(),
+                    nextRepeatMillis(),
+                    question.endMillis(),
+                    question.reply());
         });
     }
 }

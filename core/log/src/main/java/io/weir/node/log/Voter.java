@@ -22,10 +22,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -44,6 +46,8 @@ final class Voter {
 
     /** A node that catches up needs a round trip for each message. {@link RaftWire} also bounds the bytes. */
     private static final int ENTRIES_OF_A_MESSAGE = 1024;
+
+    private static final int MAX_REPLIES = 256;
 
     private static final int ELECTION_MILLIS = 300;
     private static final int LEADER_TIMEOUT_SECONDS = 2;
@@ -66,6 +70,12 @@ final class Voter {
     private final int tailBytes;
     /** The sessions whose batch this leader has appended and not applied yet. */
     private final Map<Long, Long> underWay = new HashMap<>();
+
+    /**
+     * By session, the oldest first: the reply to the last batch that this leader has applied. A slow log gets many repetitions. If each
+     * became an entry, the voters would never catch up with them.
+     */
+    private final SequencedMap<Long, Frame.Done> replies = new LinkedHashMap<>();
 
     /** The library's timers wait for up to an hour. The loop has only their keys, so that they keep no closed voter in the heap. */
     private final Map<Object, Runnable> timers = new HashMap<>();
@@ -303,8 +313,14 @@ final class Voter {
 
     /** There is no reply if it fails: the proposer repeats it. */
     void propose(Frame.Propose batch, Consumer<Frame> reply) {
+        Frame.Done known = replies.get(batch.session());
+        if (known != null && known.sequence() >= batch.sequence()) {
+            if (known.sequence() == batch.sequence()) {
+                reply.accept(known);
+            }
+            return;
+        }
         List<LogState.Part> parts = LogState.Part.of(batch);
-
         if (handOver != null
                 || underWay.getOrDefault(batch.session(), 0L) >= batch.sequence()
                 || file.lastIndex() - applied + queuedParts + parts.size() > MAX_PENDING) {
@@ -320,7 +336,13 @@ final class Voter {
         last.whenComplete((result, _) -> {
             underWay.remove(batch.session(), batch.sequence());
             if (result != null && !closed) {
-                result.getResult().ifPresent(reply);
+                result.getResult().ifPresent(done -> {
+                    replies.putLast(batch.session(), done);
+                    if (replies.size() > MAX_REPLIES) {
+                        replies.pollFirstEntry();
+                    }
+                    reply.accept(done);
+                });
             }
         });
     }

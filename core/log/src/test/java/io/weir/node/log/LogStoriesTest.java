@@ -69,6 +69,29 @@ class LogStoriesTest {
         });
     }
 
+    @Test
+    void theRepetitionsOfAnAppliedBatchBecomeNoEntries() {
+        story(3, world -> {
+            world.run(LONG_MILLIS);
+            world.drops = (_, frame) -> frame instanceof Frame.Done;
+            CompletableFuture<?> written = world.followers()
+                    .getFirst()
+                    .run()
+                    .client
+                    .write(Command.of("set", Map.of("id", "text")), Duration.ofMinutes(1));
+            world.run(300);
+            long stored = world.leader().status().self().stored();
+
+            world.run(LONG_MILLIS);
+            assertThat(written).isNotDone();
+            world.drops = (_, _) -> false;
+            await(world, written::isDone);
+
+            assertThat(written).isCompleted();
+            assertThat(world.leader().status().self().stored()).isEqualTo(stored);
+        });
+    }
+
     /** A node that was away gets the entries together, or a snapshot. */
     @ParameterizedTest
     @CsvSource({"true,0", "true,1", "true,30", "false,0", "false,1", "false,30"})
