@@ -1,11 +1,14 @@
 package io.weir.node.membership;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.weir.node.support.NodeClock;
 import io.weir.node.x509.decide.CertificateRules;
 import java.net.Socket;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +31,10 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
     private final Consumer<Optional<String>> onServer;
 
     private final Supplier<RevokedNodes> revoked;
+
+    /** Each status asks about the chains of all nodes, and their signatures take milliseconds. */
+    private final Cache<List<X509Certificate>, Boolean> accepted =
+            Caffeine.newBuilder().maximumSize(1_000).executor(Runnable::run).build();
 
     private NamesakesTrust(
             X509ExtendedTrustManager chains,
@@ -83,13 +90,24 @@ final class NamesakesTrust extends X509ExtendedTrustManager {
             return Optional.of("lacks a shared subject alternative name");
         }
         try {
-            chains.checkClientTrusted(
-                    chain.toArray(X509Certificate[]::new),
-                    chain.getFirst().getPublicKey().getAlgorithm());
+            if (accepted.getIfPresent(chain) == null
+                    || !areValid(chain)
+                    || !areValid(List.of(chains.getAcceptedIssuers()))) {
+                chains.checkClientTrusted(
+                        chain.toArray(X509Certificate[]::new),
+                        chain.getFirst().getPublicKey().getAlgorithm());
+                accepted.put(chain, true);
+            }
             return Optional.empty();
         } catch (CertificateException e) {
             return Optional.of(reason(e));
         }
+    }
+
+    private static boolean areValid(List<X509Certificate> certificates) {
+        Instant now = NodeClock.SYSTEM.instant();
+        return certificates.stream()
+                .allMatch(one -> one.getNotAfter().toInstant().isAfter(now));
     }
 
     private static String reason(CertificateException e) {
