@@ -39,7 +39,9 @@ final class PeerTable {
     private static final NodeCalls.Topic<String, There> PORT =
             new NodeCalls.Topic<>("peer-frames-1", String.class, There.class);
 
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
+    /** Without a connection, batches load the cluster port, on which the reply then comes late. */
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+
     private static final long GIVE_UP_NANOS = 5_000_000_000L;
     private static final long MIN_PAUSE_NANOS = 500_000_000L;
     private static final long MAX_PAUSE_NANOS = 30_000_000_000L;
@@ -177,7 +179,7 @@ final class PeerTable {
         if (late >= GIVE_UP_NANOS) {
             connection.close();
         }
-        if (late >= FrameAcks.STALLED_NANOS) {
+        if (connection.acks.isStalled(trips, now)) {
             return false;
         }
         if (connection.acks.isInDoubt(now)) {

@@ -1,5 +1,7 @@
 package io.weir.node.cluster.decide;
 
+import io.weir.node.state.decide.Patience;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -22,6 +24,11 @@ public final class FrameAcks {
 
     /** When each frame without an acknowledgement was sent. */
     private final Queue<Long> unacknowledged = new ArrayDeque<>();
+
+    /** A member that is only slow would get slower still if its messages took the costly way. */
+    private final Patience patience = new Patience(Duration.ofSeconds(2));
+
+    private long tripsNanos;
 
     /** These two wrap around. */
     private int acknowledged;
@@ -50,9 +57,17 @@ public final class FrameAcks {
     /** Call for every frame, with the count that it carries. */
     public void onAcknowledged(int count, long nowNanos) {
         heardNanos = nowNanos;
-        while (count - acknowledged > 0 && unacknowledged.poll() != null) {
+        while (count - acknowledged > 0 && !unacknowledged.isEmpty()) {
+            patience.late(nowNanos - unacknowledged.remove() - tripsNanos, nowNanos);
             acknowledged++;
         }
+    }
+
+    /** @param farNanos what the distance adds to the time of an acknowledgement */
+    public boolean isStalled(long farNanos, long nowNanos) {
+        tripsNanos = farNanos;
+        long overdue = waitNanos(nowNanos) - farNanos - STALLED_NANOS;
+        return overdue >= 0 && overdue >= patience.extraNanos(nowNanos);
     }
 
     /** Records a frame that needs an acknowledgement. */

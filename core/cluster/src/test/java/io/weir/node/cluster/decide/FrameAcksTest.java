@@ -33,6 +33,18 @@ class FrameAcksTest {
     }
 
     @Test
+    void aConnectionWhoseAcknowledgementsComeLateIsNotStalledAsSoon() {
+        send(one, other, 0);
+        assertThat(one.isStalled(0, 250 * MS)).isTrue();
+        send(other, one, 600 * MS);
+
+        one.onSend(700 * MS);
+
+        assertThat(one.isStalled(0, 1_300 * MS)).isFalse();
+        assertThat(one.isStalled(0, 3_000 * MS)).isTrue();
+    }
+
+    @Test
     void pingsAndTheirRepliesNeedNoOtherAcknowledgements() {
         for (long now = 0; now < 1000 * MS; now += 100 * MS) {
             assertThat(one.isAckDue(now)).isFalse();
