@@ -206,6 +206,11 @@ public final class ClusterSessions implements SessionService {
             }
 
             @Override
+            public CompletionStage<Optional<Session>> find(String upstream, long id) {
+                return lists.find(upstream, id);
+            }
+
+            @Override
             public boolean mayChange(String upstream) {
                 return !circleOf(upstream).view().isolated();
             }

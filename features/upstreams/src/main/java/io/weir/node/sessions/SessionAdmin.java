@@ -23,6 +23,9 @@ public interface SessionAdmin {
 
     CompletionStage<Page> list(Selection selection);
 
+    /** Needs release 0.8.0 on all members. */
+    CompletionStage<Optional<Session>> find(String upstream, long id);
+
     /** @param onlyUsable whether to leave out those that would not keep a session now */
     List<String> endpoints(String upstream, boolean onlyUsable);
 

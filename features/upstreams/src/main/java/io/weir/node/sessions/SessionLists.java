@@ -4,12 +4,14 @@ import io.weir.node.sessions.SessionAdmin.Page;
 import io.weir.node.sessions.SessionAdmin.Selection;
 import io.weir.node.sessions.SessionAdmin.Session;
 import io.weir.node.sessions.decide.Assignment;
+import io.weir.node.sessions.decide.SessionId;
 import io.weir.node.sessions.decide.SessionTable;
 import io.weir.node.sessions.decide.SessionView;
 import io.weir.node.state.NodeCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -23,30 +25,49 @@ final class SessionLists {
     private static final NodeCalls.Topic<Selection, Page> PAGE =
             new NodeCalls.Topic<>("sessions-page", Selection.class, Page.class);
 
+    private static final NodeCalls.Topic<SessionId, Page> ONE =
+            new NodeCalls.Topic<>("sessions-one", SessionId.class, Page.class);
+
     private final NodeCalls calls;
     private final Function<String, SessionCircle> circleOf;
-    private final Executor blocking;
 
     SessionLists(ActorSystem<?> system, NodeCalls calls, Function<String, SessionCircle> circleOf) {
         this.calls = calls;
         this.circleOf = circleOf;
-        blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
-        calls.serve(PAGE, this::own);
+        Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        calls.serve(PAGE, selection -> CompletableFuture.supplyAsync(() -> read(selection), blocking));
+        calls.serve(ONE, session -> CompletableFuture.completedFuture(read(session)));
     }
 
     CompletionStage<Page> list(Selection selection) {
-        SessionView view = circleOf.apply(selection.upstream()).view();
+        return calls.call(keeper(selection.upstream()), PAGE, selection, TIMEOUT);
+    }
+
+    CompletionStage<Optional<Session>> find(String upstream, long id) {
+        return calls.call(keeper(upstream), ONE, new SessionId(upstream, id), TIMEOUT)
+                .thenApply(page -> page.sessions().stream().findFirst());
+    }
+
+    /** This node if it is one, or reaches none. */
+    private String keeper(String upstream) {
+        SessionView view = circleOf.apply(upstream).view();
         return calls.nodes().stream()
                 .filter(node -> node.reachable()
                         && view.keepers().contains(node.id())
                         && !view.keepers().contains(view.self()))
+                .map(NodeCalls.Node::name)
                 .findFirst()
-                .map(keeper -> calls.call(keeper.name(), PAGE, selection, TIMEOUT))
-                .orElseGet(() -> own(selection));
+                .orElseGet(calls::self);
     }
 
-    private CompletionStage<Page> own(Selection selection) {
-        return CompletableFuture.supplyAsync(() -> read(selection), blocking);
+    private Page read(SessionId session) {
+        Assignment entry =
+                circleOf.apply(session.upstream()).tables.live(session.upstream(), session.id(), System.nanoTime());
+        return new Page(
+                Map.of(),
+                entry == null || Assignment.hasEnded(entry.endpoint())
+                        ? List.of()
+                        : List.of(new Session(entry.id(), entry.text(), entry.endpoint())));
     }
 
     private Page read(Selection selection) {

@@ -184,8 +184,7 @@ public final class SessionResource implements AdminExtension {
                         SessionTerms.id(null, asSent(target, key)));
         List<Session> found = ids.distinct()
                 .boxed()
-                .flatMap(id -> await(sessions.list(new Selection(target.upstream, "", id, 1))).sessions().stream()
-                        .filter(session -> session.id() == id))
+                .flatMap(id -> await(sessions.find(target.upstream, id)).stream())
                 .toList();
         if (found.size() > 1) {
             throw AdminException.of(

@@ -64,11 +64,16 @@ public final class UpstreamFakes implements FakeServices, FakeNode.Feature {
     /** Lists the key {@code k}, and counts more. */
     private static final class OneSession implements SessionAdmin {
         private static final String ENDPOINT = "127.0.0.1:9001";
+        private static final Session SESSION = new Session(SessionTerms.id(null, "k"), "k", ENDPOINT);
 
         @Override
         public CompletionStage<Page> list(Selection selection) {
-            return CompletableFuture.completedFuture(
-                    new Page(Map.of(ENDPOINT, 7L), List.of(new Session(SessionTerms.id(null, "k"), "k", ENDPOINT))));
+            return CompletableFuture.completedFuture(new Page(Map.of(ENDPOINT, 7L), List.of(SESSION)));
+        }
+
+        @Override
+        public CompletionStage<Optional<Session>> find(String upstream, long id) {
+            return CompletableFuture.completedFuture(Optional.of(SESSION).filter(session -> session.id() == id));
         }
 
         @Override
