@@ -146,7 +146,9 @@ public final class ClusterPeers implements PeerDirectory {
                 members.add(Members.hostPort(member.address()));
             } else if (plan != null) {
                 members.add(plan.member());
-                reachable.put(plan.member(), plan);
+                if (Members.of(system).relayTo(member.address()).isEmpty()) {
+                    reachable.put(plan.member(), plan);
+                }
             } else if ((used || view.isCore() || Members.isCore(member)) && asked.add(member.uniqueAddress())) {
                 ask(member);
             }

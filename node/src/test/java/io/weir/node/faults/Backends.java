@@ -168,6 +168,10 @@ final class Backends implements AutoCloseable {
 
     private void respond(String name, HttpExchange exchange) throws IOException {
         try (exchange) {
+            if (!exchange.getRequestHeaders().containsKey(ID)) {
+                exchange.sendResponseHeaders(200, -1);
+                return;
+            }
             long arrived = history.now();
             if (exchange.getRequestURI().getPath().startsWith("/slots/")) {
                 Await.sleep(SLOT_MILLIS);

@@ -1,6 +1,5 @@
 package io.weir.node.faults;
 
-import io.weir.node.faults.Event.Change;
 import io.weir.node.faults.Event.Status;
 import java.util.List;
 import java.util.Optional;
@@ -11,8 +10,8 @@ import java.util.stream.Stream;
  * A period in which one link of a recovered cluster was broken, in one direction or both, and all core nodes ran.
  *
  * @param witness a core node that is no end of the link
- * @param outside the ends that do not count as being on the majority's side: an edge node, or the core node that the cluster has
- *     removed. Both ends, if the link was repaired before the cluster chose one
+ * @param outside the end that may be removed: an edge node, or the core node that the cluster has chosen. Both ends, if the link was
+ *     repaired before that
  * @param end exclusive
  */
 record BrokenLink(Set<Host> ends, Host witness, Set<Host> outside, long begin, long end) {
@@ -24,7 +23,6 @@ record BrokenLink(Set<Host> ends, Host witness, Set<Host> outside, long begin, l
                 .filter(host -> !cores.contains(host))
                 .findFirst()
                 .or(() -> undecided.missedEnd(history))
-                .or(() -> undecided.rejectingEnd(history))
                 .map(host -> new BrokenLink(ends, witness, Set.of(host), begin, end))
                 .orElse(undecided);
     }
@@ -35,15 +33,6 @@ record BrokenLink(Set<Host> ends, Host witness, Set<Host> outside, long begin, l
                 .filter(missed -> missed.size() == 1)
                 .map(missed -> missed.getFirst())
                 .reduce((_, later) -> later);
-    }
-
-    /** If the cluster removes neither end, only one of them may reject changes. */
-    private Optional<Host> rejectingEnd(History history) {
-        return history.all(Change.class).stream()
-                .filter(change -> history.timed && isSettled(change.at(), change.end()))
-                .filter(change -> ends.contains(change.host()) && change.failed())
-                .map(Change::host)
-                .findFirst();
     }
 
     /** Those of the witness. */

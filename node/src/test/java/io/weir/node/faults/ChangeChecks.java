@@ -104,7 +104,7 @@ final class ChangeChecks {
         return timeline.onMajoritySide(host, change.at(), change.end())
                 || Stream.concat(timeline.faults().stream().map(fault -> fault.at() - 1), Stream.of(read.at()))
                         .filter(at -> timeline.settledSince(at) >= change.end() && at <= read.at())
-                        .anyMatch(at -> !history.timed || timeline.getsChanges(host, timeline.settledSince(at), at));
+                        .anyMatch(at -> !history.timed || timeline.connected(host, timeline.settledSince(at), at));
     }
 
     /** All acknowledged revisions form one sequence: one content for each number, and later changes have higher numbers. */

@@ -421,12 +421,11 @@ class CheckerTest {
     }
 
     @Test
-    void theRemovedEndOfABrokenLinkHasOnlyItsShare() {
+    void theRemovedEndOfABrokenLinkAddsNoShare() {
         Event[] removed = {link(10), status(19, C2, C1)};
 
-        assertThat(broken(join(removed, burst(Route.SHARE, 30, 1, 4)))).isEmpty();
-        assertThat(broken(join(removed, burst(Route.SHARE, 30, 1, 5)))).containsExactly(Promise.RATES);
-        assertThat(broken(join(removed, burst(Route.SHARE, 30, 2, 0)))).containsExactly(Promise.RATES);
+        assertThat(broken(join(removed, burst(Route.SHARE, 30, 2, 2)))).isEmpty();
+        assertThat(broken(join(removed, burst(Route.SHARE, 30, 1, 4)))).containsExactly(Promise.RATES);
     }
 
     @ParameterizedTest
@@ -446,40 +445,27 @@ class CheckerTest {
     }
 
     @Test
-    void fifteenSecondsAfterALinkBreaksOnlyOneOfItsEndsRejectsChangesAndQuotas() {
+    void fifteenSecondsAfterALinkBreaksAllNodesAcceptChangesAndCountQuotas() {
         Event removed = status(19, C2, C1);
 
-        assertThat(broken(
-                        link(10),
-                        removed,
-                        change(24, C2, Operation.ADD, 503),
-                        change(26, C1, Operation.ADD, 503),
-                        request(26, C1, Route.QUOTA, 503, "")))
+        assertThat(broken(link(10), removed, change(24, C2, Operation.ADD, 503), request(24, C1, Route.QUOTA, 503, "")))
                 .isEmpty();
-        for (Host host : List.of(C2, C3, E1)) {
+        for (Host host : Host.ALL) {
             assertThat(brokenInRegions(link(10), removed, change(26, host, Operation.REVOKE, 503)))
                     .containsExactly(Promise.PROGRESS);
             assertThat(broken(link(10), removed, request(26, host, Route.QUOTA, 503, "")))
                     .containsExactly(Promise.SERVED);
         }
-        assertThat(broken(link(10), change(26, C3, Operation.ADD, 503)))
-                .as("none was removed")
-                .isEmpty();
-        assertThat(broken(link(10), change(26, C3, Operation.ADD, 503), change(27, C1, Operation.ADD, 503)))
-                .containsExactly(Promise.PROGRESS);
     }
 
     @Test
-    void theRemovedEndGetsChangesButMayMoveSessions() {
+    void theRemovedEndGetsChangesAndMovesNoSession() {
         Event[] removed = {link(10), status(19, C2, C1)};
-        Event revoked = change(30, C2, Operation.REVOKE, 202);
-        Event later = session(40, "b");
+        Event revoked = new Change(30_000, 30_010, C2, Operation.REVOKE, "k", 202, 0, "", List.of("c1"), List.of());
 
         assertThat(broken(join(removed, revoked, read(44, C1, 200)))).isEmpty();
         assertThat(broken(join(removed, revoked, read(46, C1, 200)))).containsExactly(Promise.CHANGES);
-        assertThat(broken(join(removed, request(12, C1, Route.SESSION, 200, "a"), later)))
-                .isEmpty();
-        assertThat(broken(join(removed, request(12, C3, Route.SESSION, 200, "a"), later)))
+        assertThat(broken(join(removed, request(12, C1, Route.SESSION, 200, "a"), session(40, "b"))))
                 .containsExactly(Promise.SESSIONS);
     }
 

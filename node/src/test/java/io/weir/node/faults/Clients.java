@@ -83,6 +83,17 @@ final class Clients {
         return history.add(new Request(at, history.end(), id, host, route, key, response.status(), detail));
     }
 
+    /** Sends the first requests of so many sessions on one connection, until one fails. Not recorded. */
+    void beginSessions(Host host, String prefix, int count) {
+        try (KeepAliveClient client = new KeepAliveClient(machines.listener(host), TIMEOUT_MILLIS)) {
+            for (int i = 0; i < count; i++) {
+                client.get("/" + Route.SESSION + "/" + host, "X-Key: " + prefix + "-" + i + "\r\n");
+            }
+        } catch (IOException _) {
+            // The recorded requests show whether the node had to serve.
+        }
+    }
+
     Change change(Host host, Operation operation, String key) {
         String hash = Hashes.sha256(secret(key));
         String path = (key.startsWith(STORED) ? "/v1/consumers/" : "/v1/config/consumers/") + key;
@@ -167,13 +178,6 @@ final class Clients {
         Answer readiness = admin(host, "GET", "/health/ready", "");
         Answer response = admin(host, "GET", "/v1/status", "");
         JsonNode body = body(response);
-        List<String> members = body.path("members")
-                .valueStream()
-                .filter(member -> member.path("status").asString().equals("up")
-                        && member.path("reachable").asBoolean())
-                .map(member -> member.path("name").asString())
-                .sorted()
-                .toList();
         List<String> problems = body.path("problems")
                 .valueStream()
                 .filter(problem ->
@@ -182,6 +186,14 @@ final class Clients {
                 .filter(problem -> !problem.path("name").asString().equals(Route.PRIMARY.toString()))
                 .map(problem -> problem.path("name").asString() + " "
                         + problem.path("text").asString().split(":")[0])
+                .toList();
+        List<String> members = body.path("members")
+                .valueStream()
+                .filter(member -> member.path("status").asString().equals("up")
+                        && member.path("reachable").asBoolean())
+                .filter(member -> !isRemovedVoter(member, problems))
+                .map(member -> member.path("name").asString())
+                .sorted()
                 .toList();
         return history.add(new Status(
                 at,
@@ -193,6 +205,15 @@ final class Clients {
                 body.path("revision").asLong(),
                 members,
                 problems));
+    }
+
+    /** It serves as an edge node until it has joined the core nodes again. */
+    private static boolean isRemovedVoter(JsonNode member, List<String> problems) {
+        String name = member.path("name").asString();
+        return member.path("role").asString().equals("edge")
+                && problems.stream()
+                        .anyMatch(
+                                problem -> problem.startsWith(name + " has no link") || problem.equals(name + " away"));
     }
 
     private static List<String> waitingFor(Answer readiness) {

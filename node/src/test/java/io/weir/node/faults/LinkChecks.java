@@ -71,9 +71,7 @@ final class LinkChecks {
     }
 
     private boolean needsOnlyTheMajority(BrokenLink link, Request request) {
-        return link.isSettled(request.at(), request.end())
-                && !link.outside().contains(request.host())
-                && hasNoOtherFault(link, request);
+        return link.isSettled(request.at(), request.end()) && hasNoOtherFault(link, request);
     }
 
     /** This includes the return of the removed end. */

@@ -60,7 +60,7 @@ final class ModelCluster {
         ISOLATED_NODE_USES_ITS_CACHE(Promise.PURGES),
         BROKEN_LINK_STOPS_CHANGES(Promise.PROGRESS),
         BROKEN_LINK_STOPS_QUOTAS(Promise.SERVED),
-        REMOVED_END_HOLDS_REQUESTS(Promise.SERVED),
+        REMOVED_END_IS_ISOLATED(Promise.SERVED, Promise.RATES),
         REMOVED_END_CONFIRMS_A_LIFT_TOO_EARLY(Promise.CHANGES),
         REMOVED_END_JOINS_AND_IS_REMOVED_AGAIN(Promise.REMOVALS);
 
@@ -182,19 +182,14 @@ final class ModelCluster {
 
     private boolean hasMajority(Host host) {
         return outsider()
-                .map(end -> end != host && faults.runs(host))
+                .map(end -> (end != host || mistake != Mistake.REMOVED_END_IS_ISOLATED) && faults.runs(host))
                 .orElseGet(() -> faults.side(host).size() >= 2);
     }
 
     private void tickIsolated(Host host) {
-        if (outsider().isPresent() && mistake != Mistake.REMOVED_END_HOLDS_REQUESTS) {
-            request(host, Route.CALM, "calm", 200, "");
+        request(host, Route.CALM, "calm", 503, "");
+        if (mistake == Mistake.COUNTS_REJECTED_REQUESTS) {
             usage.merge(host, 1L, Long::sum);
-        } else {
-            request(host, Route.CALM, "calm", 503, "");
-            if (mistake == Mistake.COUNTS_REJECTED_REQUESTS) {
-                usage.merge(host, 1L, Long::sum);
-            }
         }
         if (mistake == Mistake.MINORITY_MAKES_REVISIONS) {
             history.add(new Change(

@@ -182,7 +182,7 @@ final class Run implements AutoCloseable {
     }
 
     Workload startWorkload(long seed) {
-        Workload workload = new Workload(clients, backends, threads, seed, history.regions);
+        Workload workload = new Workload(clients, backends, threads, seed, history);
         workload.allow(history.timed ? Integer.MAX_VALUE : CALM_REQUESTS);
         workloads.add(workload);
         return workload;

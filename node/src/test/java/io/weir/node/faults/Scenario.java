@@ -103,14 +103,12 @@ enum Scenario {
             Host middle = followers.get(0);
             List<Host> ends = List.of(leader, followers.get(1));
             run.machines.apply(CUT.between(ends.subList(0, 1), ends.subList(1, 2)));
-            Status seen = run.awaitStatus(
+            run.awaitStatus(
                     middle, "the removal of one end", status -> ends.stream().anyMatch(status::hasRemoved));
             for (Host host : Host.ALL) {
                 run.awaitServed(host, Route.CALM, "calm-0");
-                if (!ends.contains(host) || !seen.hasRemoved(host)) {
-                    run.change(host, ADD, "of-" + host);
-                    run.awaitServed(host, Route.QUOTA, "of-" + host);
-                }
+                run.change(host, ADD, "of-" + host);
+                run.awaitServed(host, Route.QUOTA, "of-" + host);
             }
             run.change(middle, REVOKE, "leaked");
             Host.ALL.forEach(host -> run.awaitKey(host, "leaked", 401));

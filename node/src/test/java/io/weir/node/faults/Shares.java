@@ -50,18 +50,8 @@ final class Shares {
 
     /** Whether a cut has isolated the node for so long that it has only its share. Earlier faults could have changed the voters. */
     boolean hasOnlyItsShare(Host host, long from, long to) {
-        boolean isolated = !timeline.sometime(from - LEASES_END_MILLIS, to, state -> !state.cutsOff(host))
-                || timeline.brokenLinks().stream().anyMatch(link -> wasRemoved(host, link, from, to));
+        boolean isolated = !timeline.sometime(from - LEASES_END_MILLIS, to, state -> !state.cutsOff(host));
         return isolated && members(host, to) == Host.ALL.size();
-    }
-
-    private boolean wasRemoved(Host host, BrokenLink link, long from, long to) {
-        return link.covers(from, to)
-                && link.outside().contains(host)
-                && timeline.cores(from).contains(host)
-                && last(link.begin(), from - LEASES_END_MILLIS, status -> status.host() == link.witness())
-                        .filter(status -> status.hasRemoved(host))
-                        .isPresent();
     }
 
     /** The least that {@code N} can be on this node. It lacks those that may have been removed before it lost the majority. */

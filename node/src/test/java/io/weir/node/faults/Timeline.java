@@ -107,7 +107,7 @@ final class Timeline {
 
         /**
          * The running core nodes that a host reaches, itself included. Empty if it does not run, and if the cuts alone do not
-         * determine the sides. For one broken link, {@link BrokenLink} has the cluster's choice.
+         * determine the sides, as with a {@link BrokenLink}.
          */
         Set<Host> side(Host host) {
             List<Host> running = cores.stream().filter(this::runs).toList();
@@ -401,38 +401,22 @@ final class Timeline {
 
     /** Whether the host had the same majority of the core nodes on its side during the whole period. */
     boolean connected(Host host, long from, long to) {
-        return hasMajority(host, from, to, false);
-    }
-
-    /** As {@link #connected}, but both ends of one broken link count too. */
-    boolean getsChanges(Host host, long from, long to) {
-        return hasMajority(host, from, to, true);
-    }
-
-    private boolean hasMajority(Host host, long from, long to, boolean withBothEnds) {
         List<Host> common = new ArrayList<>(Host.ALL);
         states.subMap(states.floorKey(from), true, to, true)
-                .forEach((at, state) -> common.retainAll(side(host, at, state, withBothEnds)));
+                .forEach((at, state) -> common.retainAll(side(host, at, state)));
         return !sometime(from, to, state -> common.size() * 2 <= state.cores().size());
     }
 
-    private Collection<Host> side(Host host, long at, State state, boolean withBothEnds) {
-        for (BrokenLink link : brokenLinks) {
-            if (link.covers(at, at) && state.runs(host)) {
-                if (link.outside().contains(host) && !withBothEnds) {
-                    return Set.of();
-                }
-                return state.cores().stream()
-                        .filter(core -> state.runs(core) && !link.outside().equals(Set.of(core)))
-                        .toList();
-            }
-        }
-        return state.side(host);
+    /** Both ends of one broken link reach all others. */
+    private Collection<Host> side(Host host, long at, State state) {
+        return state.runs(host) && brokenLinks.stream().anyMatch(link -> link.covers(at, at))
+                ? state.cores().stream().filter(state::runs).toList()
+                : state.side(host);
     }
 
     /** The running core nodes on the host's side. */
     Collection<Host> side(Host host, long at) {
-        return side(host, at, stateAt(at), false);
+        return side(host, at, stateAt(at));
     }
 
     /**

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -31,8 +33,11 @@ final class Workload {
     private static final int TICKS_OF_A_PURGE = 25;
     private static final int TICKS_OF_A_NEW_SESSION = 10;
     private static final int TICKS_OF_AN_IDEMPOTENCY_KEY = 4;
-    /** With regions, all features at once would keep the five cold JVMs from their heartbeats for seconds. */
+    /** All features at once would keep the five cold JVMs from their heartbeats for seconds. */
     private static final int WARM_UP_TICKS = 3;
+
+    /** On each node in each tick of a timed run: 250 a second in all. */
+    private static final int NEW_SESSIONS = 10;
 
     private static final int CREDIT_KEYS = 100;
     private static final int CALM_KEYS = 20;
@@ -54,6 +59,11 @@ final class Workload {
     private final Executor threads;
     private final Random random;
     private final boolean regions;
+    private final boolean timed;
+
+    /** Those whose new sessions of an earlier tick have not ended. */
+    private final Set<Host> flooded = ConcurrentHashMap.newKeySet();
+
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final AtomicLong limit = new AtomicLong();
     private final AtomicLong begun = new AtomicLong();
@@ -71,14 +81,15 @@ final class Workload {
 
     private boolean warm;
 
-    /** Begins when requests are {@link #allow allowed}. With regions, it sends the first requests one at a time, and returns after them. */
-    Workload(Clients clients, Backends backends, Executor threads, long seed, boolean regions) {
+    /** Begins when requests are {@link #allow allowed}. With regions or times, it sends the first requests one at a time, and returns after them. */
+    Workload(Clients clients, Backends backends, Executor threads, long seed, History history) {
         this.backends = backends;
-        this.regions = regions;
+        this.regions = history.regions;
+        this.timed = history.timed;
         this.clients = clients;
         this.threads = threads;
         this.random = new Random(seed);
-        int first = regions ? WARM_UP_TICKS : 0;
+        int first = regions || timed ? WARM_UP_TICKS : 0;
         for (int tick = 0; tick < first; tick++) {
             tick(tick);
         }
@@ -147,6 +158,19 @@ final class Workload {
             change((tick / TICKS_OF_A_CHANGE % 2 == 0 ? "key-" : Clients.STORED) + tick);
         }
         useFeatures(tick);
+        if (timed) {
+            Host.ALL.forEach(host -> beginSessions(host, tick));
+        }
+    }
+
+    /** The checker judges the sessions of {@link #tick}, which share their owners and batches. */
+    private void beginSessions(Host host, int tick) {
+        if (flooded.add(host)) {
+            send(() -> {
+                clients.beginSessions(host, "flood-" + host + "-" + tick, NEW_SESSIONS);
+                flooded.remove(host);
+            });
+        }
     }
 
     private void useFeatures(int tick) {

@@ -17,13 +17,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.StringNode;
 
 /** Only the link between two nodes fails. */
 @Tag("cluster")
@@ -41,7 +41,11 @@ class BrokenLinkEndToEndTest {
               - { name: key, authenticate: { any-of: [{ api-key: { header: X-Client } }], failure-limit: off } }
               - { name: rate, rate-limit: { key: "header:X-Client", rate: 1000/s } }
               - { name: few, rate-limit: { key: "header:X-Client", quota: { requests: 6, per: month } } }
+              - { name: many, rate-limit: { key: "header:X-Client", quota: { requests: 100, per: month } } }
+              - { name: slots, concurrency: { key: "header:X-Client", max: 2 } }
             routes:
+              - { name: many, match: { path: /many }, policies: [many], respond: { body: ok } }
+              - { name: slots, match: { path: /slots }, policies: [slots], to: learned }
               - { name: key, match: { path: /key }, policies: [key], respond: { body: ok } }
               - { name: rate, match: { path: /rate }, policies: [rate], respond: { body: ok } }
               - { name: few, match: { path: /few }, policies: [few], respond: { body: ok } }
@@ -83,32 +87,38 @@ class BrokenLinkEndToEndTest {
         change(middle, "second");
 
         Await.until(() -> "one end stays out", () -> {
-            IntStream.range(0, 3)
-                    .forEach(node ->
-                            assertThat(get(node, "/text", "any").status()).isEqualTo(200));
-            return status(middle).contains("stays out of the cluster");
+            for (int node = 0; node < 3; node++) {
+                String client = "during-" + sessions.size();
+                assertThat(get(node, "/many", client).status()).isEqualTo(200);
+                sessions.put(client, get(node, "/learned", client).body());
+            }
+            return status(middle).contains("serves as an edge node");
         });
-        int out = isMember(middle, leader) ? far : leader;
+        int out = isCore(middle, leader) ? far : leader;
         int end = leader + far - out;
         Await.until(() -> "the removed end names the link", () -> status(out).contains("has no link to node-" + end));
         // The report pauses while the removed end starts its next member system.
         Await.until(
                 () -> "so does the other end",
-                () -> status(end).contains("has no link to node-" + end + ", and stays out of the cluster"));
-        for (int node : List.of(middle, end)) {
+                () -> status(end).contains("has no link to node-" + end + ", and serves as an edge node"));
+        Await.until(() -> "it is an edge node", () -> role(middle, out).equals("edge") && !isIsolated(out));
+        List<Integer> all = List.of(middle, end, out);
+        for (int node : all) {
             sessions.put("late-" + node, get(node, "/learned", "late-" + node).body());
             revocationAndLiftAreInForceWhereApplied(node);
             change(node, "by " + node);
-            assertThat(List.of(text(middle), text(end))).containsOnly("by " + node);
-            Await.until(() -> "the removed end has the change", () -> text(out).equals("by " + node));
+            Await.until(
+                    () -> "all have the change",
+                    () -> all.stream().map(this::text).allMatch(("by " + node)::equals));
             rateLimitsDecide(node);
+            assertThat(get(node, "/slots", "any").status()).isEqualTo(200);
         }
-        removedEndGetsRevocationsAndLifts(middle, out);
-        rateLimitsDecide(out);
+        assertThat(applied(lift(end, revoke(end)))).containsExactlyInAnyOrderElementsOf(all);
+        assertThat(status(end) + status(out)).doesNotContain("no reply");
         assertThat(cluster.isReady(out)).isTrue();
-        assertThat(cluster.tryPut(out, document("rejected")).statusCode()).isEqualTo(503);
-        quotaIsExact(List.of(middle, end));
-        keepTheirEndpoints(sessions, List.of(middle, end));
+        quotaIsExact(all);
+        keepTheirEndpoints(sessions, all);
+        assertThat(cluster.node(out).output()).doesNotContain("uses its share of each concurrency limit");
         Await.until(
                 () -> "it explains its wait",
                 () -> cluster.node(out).output().contains("waits for a link to node-" + end));
@@ -116,11 +126,16 @@ class BrokenLinkEndToEndTest {
         cluster.links.heal();
         Await.until(
                 () -> "it has returned",
-                () -> isMember(middle, out)
+                () -> isCore(middle, out)
+                        && isCore(out, out)
                         && cluster.get(middle, "/v1/cluster").contains("\"cutOff\":[]"));
         Await.until(() -> "it has caught up", () -> cluster.status(out, "/v1/config", cluster.token()) == 200);
         change(out, "third");
-        keepTheirEndpoints(sessions, List.of(0, 1, 2));
+        keepTheirEndpoints(sessions, all);
+        rateLimitsDecide(out);
+        assertThat(cluster.node(out).output().lines())
+                .filteredOn(line -> line.contains("and joins again"))
+                .hasSize(1);
         assertThat(cluster.node(middle)
                         .output()
                         .lines()
@@ -136,8 +151,8 @@ class BrokenLinkEndToEndTest {
         cluster = EmbeddedCluster.start(folder, 3, document("first"));
         int leader = leader();
         cut((leader + 1) % 3, (leader + 2) % 3);
-        Await.until(() -> "one end stays out", () -> status(leader).contains("stays out of the cluster"));
-        int out = isMember(leader, (leader + 1) % 3) ? (leader + 2) % 3 : (leader + 1) % 3;
+        Await.until(() -> "one end stays out", () -> status(leader).contains("serves as an edge node"));
+        int out = isCore(leader, (leader + 1) % 3) ? (leader + 2) % 3 : (leader + 1) % 3;
         int end = 3 - leader - out;
 
         cut(leader, end);
@@ -146,8 +161,8 @@ class BrokenLinkEndToEndTest {
 
         Await.until(
                 () -> "the first end has joined",
-                () -> !isIsolated(out) && status(out).contains("stays out of the cluster"));
-        int member = isMember(out, leader) ? leader : end;
+                () -> !isIsolated(out) && isCore(out, out) && status(out).contains("serves as an edge node"));
+        int member = isCore(out, leader) ? leader : end;
         change(member, "second");
         Await.until(
                 () -> "all have the change",
@@ -213,14 +228,6 @@ class BrokenLinkEndToEndTest {
         assertThat(applied(lift(node, revocation)))
                 .contains(node)
                 .allMatch(other -> get(other, "/key", KEY).status() == 200);
-    }
-
-    private void removedEndGetsRevocationsAndLifts(int member, int out) {
-        HttpResponse<String> revocation = revoke(member);
-        assertThat(json(revocation.body()).findValue("missing")).containsExactly(StringNode.valueOf("node-" + out));
-        Await.until(() -> "it has the revocation", () -> get(out, "/key", KEY).status() == 401);
-        lift(member, revocation);
-        Await.until(() -> "it has the lift", () -> get(out, "/key", KEY).status() == 200);
     }
 
     private HttpResponse<String> revoke(int node) {
@@ -294,11 +301,18 @@ class BrokenLinkEndToEndTest {
                 .getFirst();
     }
 
-    private boolean isMember(int observer, int node) {
+    private boolean isCore(int observer, int node) {
+        return role(observer, node).equals("core");
+    }
+
+    /** Empty if it is no member. */
+    private String role(int observer, int node) {
         return json(cluster.get(observer, "/v1/cluster"))
                 .get("members")
-                .findValuesAsString("name")
-                .contains("node-" + node);
+                .valueStream()
+                .filter(member -> member.get("name").asString().equals("node-" + node))
+                .map(member -> member.get("role").asString())
+                .collect(Collectors.joining());
     }
 
     private boolean isIsolated(int node) {

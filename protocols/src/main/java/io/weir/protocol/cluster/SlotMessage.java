@@ -1,5 +1,6 @@
 package io.weir.protocol.cluster;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -77,11 +78,22 @@ public sealed interface SlotMessage extends ClusterMessage {
     /** The reply to claims that continue a lease which the coordinator does not have. */
     record Unknown(String from, long sequence) implements SlotMessage {}
 
-    /** To the core nodes, while claims have no reply. Only the coordinator replies. */
+    /** To the core nodes, while claims have no reply. Only the coordinator replies, and the others pass it on to that. */
     record Find(String from, long sequence) implements SlotMessage {}
 
     /** The reply to {@link Find}, and to claims that have reached another core node. */
     record Coordinator(String from, long sequence, String id) implements SlotMessage {}
+
+    /** A message between a node and a coordinator that have no link. The core node {@code via} passes it on. */
+    record Relayed(
+            String via,
+            String to,
+            @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME) SlotMessage message) implements SlotMessage {
+        @Override
+        public String from() {
+            return message.from();
+        }
+    }
 
     /** From a coordinator that stops for good, to its successor. Only {@code holders} have slots. */
     record Handover(String from, List<String> holders) implements SlotMessage {}

@@ -88,18 +88,17 @@ public final class ClusterCalls implements NodeCalls {
             if (failure != null) {
                 LOG.debug("the call {} failed", call.topic(), failure);
             }
-            call.replyTo()
-                    .tell(
-                            reply == null
-                                    ? FAILED
-                                    : part(ThreadLocalRandom.current().nextLong(), reply, 0));
+            GuestRelay.tell(
+                    system,
+                    call.replyTo(),
+                    reply == null ? FAILED : part(ThreadLocalRandom.current().nextLong(), reply, 0));
         });
         return Behaviors.same();
     }
 
     private Behavior<CallMessage> onNext(CallMessage.Next next) {
         byte[] reply = unfinished.getIfPresent(next.reply());
-        next.replyTo().tell(reply == null ? FAILED : part(next.reply(), reply, next.offset()));
+        GuestRelay.tell(system, next.replyTo(), reply == null ? FAILED : part(next.reply(), reply, next.offset()));
         return Behaviors.same();
     }
 
@@ -241,7 +240,7 @@ public final class ClusterCalls implements NodeCalls {
                 .filter(member -> Members.name(member).equals(node))
                 .filter(member -> !skipsUnreachable || members.isReachable(member))
                 .findFirst()
-                .map(member -> SystemActors.on(MemberSystem.of(system), member.address(), actorName));
+                .map(member -> GuestRelay.on(MemberSystem.of(system), member.address(), actorName));
     }
 
     private CompletionStage<byte[]> receive(

@@ -182,23 +182,22 @@ public final class ClusterLog implements Extension {
         scope.onClose(gate::releaseTables);
         scope.onClose(copies::close);
         client = new LogClient(new Host(), new MailboxLoop(), network, copies, new SecureRandom());
-        removals = new Removals(client);
+        removals = new Removals(client, scope.clock());
+        onReturn(removals::onReturn);
         removals.subscribe();
     }
 
     private void attach(ActorSystem<?> system) {
         attachment = new Attachment(system);
         Members.onChange(system, this::checkConnection);
-        if (!Members.of(system).isCore()) {
-            Home.get(system).onRepair(client::sync);
-            Home.get(system)
-                    .onChange(() -> mailbox.execute(() -> {
-                        connection = Connection.NONE;
-                        client.repeat();
-                        client.sync();
-                        connect();
-                    }));
-        }
+        Home.get(system).onRepair(client::sync);
+        Home.get(system)
+                .onChange(() -> mailbox.execute(() -> {
+                    connection = Connection.NONE;
+                    client.repeat();
+                    client.sync();
+                    connect();
+                }));
     }
 
     /** The member system ends. Subscriptions and commands under way stay. Idempotent. */
@@ -718,7 +717,7 @@ public final class ClusterLog implements Extension {
                 }));
     }
 
-    /** A node that is being promoted uses its home until it votes. The voter of a region has counts for its edge nodes while it is no home. */
+    /** A node that is being promoted uses its home until it votes, and a guest its own voter. The voter of a region has counts for its edge nodes while it is no home. */
     private final class Host implements LogClient.Host {
         @Override
         public void before(Upcoming change) {
@@ -733,7 +732,7 @@ public final class ClusterLog implements Extension {
         @Override
         public Optional<String> server() {
             Optional<String> home = Home.get(system()).address().map(Address::toString);
-            return Members.of(system()).isCore() && (attachment().admitted || home.isEmpty())
+            return isCore() && (attachment().admitted || home.isEmpty())
                     ? Optional.of(network.self())
                     : home.or(() -> nearCore);
         }
@@ -742,7 +741,7 @@ public final class ClusterLog implements Extension {
         public Optional<String> otherServer() {
             Members members = Members.of(system());
             List<String> others = members.active().stream()
-                    .filter(member -> !members.isCore() && Members.isCore(member))
+                    .filter(member -> !isCore() && Members.isCore(member))
                     .map(core -> core.address().toString())
                     .filter(core -> !Home.get(system()).is(core))
                     .toList();
@@ -758,7 +757,7 @@ public final class ClusterLog implements Extension {
 
         @Override
         public boolean isCore() {
-            return Members.of(system()).isCore();
+            return Members.asCore(system()).isCore();
         }
 
         @Override

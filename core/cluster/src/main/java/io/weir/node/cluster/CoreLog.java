@@ -432,7 +432,7 @@ public final class CoreLog implements Extension {
         }
 
         private Members view() {
-            return Members.of(attachment.system);
+            return Members.asCore(attachment.system);
         }
 
         @Override
@@ -481,7 +481,7 @@ public final class CoreLog implements Extension {
         @Override
         public Peer.Presence presence() {
             Attachment present = attachment;
-            Members members = Members.of(present.system);
+            Members members = Members.asCore(present.system);
             boolean isMember = members.isCore() && members.isServing() && !present.alone && !present.ended;
             return new Peer.Presence(
                     members.self().uniqueAddress().longUid(),

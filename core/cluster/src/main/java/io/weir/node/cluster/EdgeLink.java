@@ -2,6 +2,7 @@ package io.weir.node.cluster;
 
 import io.weir.node.cluster.decide.LinkState;
 import io.weir.node.internals.pekko.PrivateValues;
+import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.EdgeMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,9 @@ public final class EdgeLink {
     private static final Logger LOG = LoggerFactory.getLogger(EdgeLink.class);
     private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(5);
 
+    /** The other core nodes count a guest as an edge node until they see that it is up. */
+    private static final Duration AFTER_JOIN = Duration.ofSeconds(3);
+
     private final ActorSystem<?> system;
     private final ActorRef<Runnable> actor;
     private final Supplier<CompletionStage<List<Address>>> seeds;
@@ -50,7 +54,12 @@ public final class EdgeLink {
         this.system = system;
         this.seeds = seeds;
         home = Home.get(system);
-        self = withStatus(Members.of(system).self(), MemberStatus.up());
+        Member own = Members.of(system).self();
+        self = withStatus(
+                Members.isGuest(system)
+                        ? Members.withRole(Members.withRole(own, Members.EDGE_ROLE), Members.GUEST_ROLE)
+                        : own,
+                MemberStatus.up());
         actor = SystemActors.tasks(system, "weir-edge-link", SystemActors.membershipDispatcher(system));
         state = new LinkState(EdgeRoster.node(self, true), new Effects(), System.nanoTime());
     }
@@ -87,6 +96,21 @@ public final class EdgeLink {
                     return NodeScope.clock(system)
                             .completeOnTimeout(link.left, Done.getInstance(), Duration.ofSeconds(2));
                 });
+    }
+
+    /** As {@link #join}, for a core node that becomes a {@linkplain Members#isGuest guest}. The link ends when it has joined. */
+    public static void visit(ActorSystem<?> system, Supplier<CompletionStage<List<Address>>> cores) {
+        Members.becomeGuest(system);
+        join(system, cores);
+        OnDemandTask ending = Periodic.onDemand(system, "guest", AFTER_JOIN, () -> {
+            end(system);
+            return false;
+        });
+        Members.onChange(system, () -> {
+            if (!Members.isGuest(system) && !Home.get(system).outgrown) {
+                ending.wake();
+            }
+        });
     }
 
     /** Ends the link of a node that has become a core node and a voter. */
@@ -236,8 +260,16 @@ public final class EdgeLink {
         }
 
         @Override
+        public boolean isGuest() {
+            return Members.isGuest(system);
+        }
+
+        /** A node with a voter follows the log without its home. */
+        @Override
         public void reconnected() {
-            home.onReconnect.run();
+            if (!Members.asCore(system).isCore()) {
+                home.onReconnect.run();
+            }
         }
 
         @Override
@@ -257,7 +289,12 @@ public final class EdgeLink {
 
         @Override
         public void publish(List<EdgeMessage.Node> nodes, @Nullable String leader, boolean cutOff) {
-            Members view = EdgeRoster.members(self, nodes, leader);
+            long homeUid = nodes.stream()
+                    .filter(node -> home.is(node.address()))
+                    .mapToLong(EdgeMessage.Node::uid)
+                    .findFirst()
+                    .orElse(0);
+            Members view = EdgeRoster.members(Members.withHome(self, homeUid), nodes, leader);
             Members.setHomeView(system, cutOff ? view.withoutMajority() : view);
         }
 

@@ -3,6 +3,7 @@ package io.weir.node.cluster;
 import static io.weir.node.cluster.ReplicaServer.decode;
 import static io.weir.node.cluster.ReplicaServer.encode;
 
+import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.ReplicaMessage;
 import io.weir.protocol.cluster.ReplicaMessage.Encoded;
 import io.weir.protocol.cluster.ReplicaMessage.Outcome;
@@ -74,12 +75,14 @@ public final class EdgeReplica implements Replica, Extension {
         actor = SystemActors.tasks(system, "weir-replica-client", Props.empty());
         SystemActors.receive(system, ReplicaServer.WIRE, actor::tell, this::onMessage);
         Runnable followAll = () -> actor.tell(() -> follow(List.copyOf(copies.values())));
-        home.onChange(followAll);
-        Periodic.onDemand(system, "edge-values", REPAIR, () -> {
-                    followAll.run();
-                    return !home.outgrown;
-                })
-                .wake();
+        OnDemandTask repair = Periodic.onDemand(system, "edge-values", REPAIR, () -> {
+            followAll.run();
+            return home.address().isPresent();
+        });
+        home.onChange(() -> home.address().ifPresent(_ -> {
+            followAll.run();
+            repair.wake();
+        }));
     }
 
     /** On a node that has been an edge node, both sides have the same address. Returns false on any other. */

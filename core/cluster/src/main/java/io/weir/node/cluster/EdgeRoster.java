@@ -79,7 +79,11 @@ public final class EdgeRoster implements Extension {
     public static void start(ActorSystem<?> system) {
         EdgeRoster roster = system.registerExtension(ID);
         ActorRef<Runnable> actor = roster.actor;
+        if (Members.mayHaveHome(system)) {
+            EdgeReplica.get(system); // it shares its address with the server
+        }
         ReplicaServer.start(system);
+        GuestRelay.serve(system);
         SystemActors.receive(system, WIRE, actor::tell, roster::onMessage);
         roster.replica.subscribe(KEY, _ -> actor.tell(roster::reload));
         Runnable update = () -> actor.tell(() -> {
@@ -92,7 +96,8 @@ public final class EdgeRoster implements Extension {
 
     /** Gossip brings the entries seconds after the join, and never shows that there are none. */
     private void load() {
-        if (texts != null || loading || !Members.of(system).isUp()) {
+        Members members = Members.of(system);
+        if (texts != null || loading || !members.isCore() || !members.isUp()) {
             return;
         }
         loading = true;
@@ -245,7 +250,9 @@ public final class EdgeRoster implements Extension {
                         .filter(entry -> entry.home() == uid)
                         .map(entry -> AddressFromURIString.parse(entry.edge().address()))
                         .collect(Collectors.toUnmodifiableSet()));
-        List<Member> edges = entries.stream().map(entry -> member(entry.edge())).toList();
+        List<Member> edges = entries.stream()
+                .map(entry -> Members.withHome(member(entry.edge()), entry.home()))
+                .toList();
         Set<Member> unreachable = entries.stream()
                 .filter(entry -> !entry.edge().reachable())
                 .map(entry -> member(entry.edge()))

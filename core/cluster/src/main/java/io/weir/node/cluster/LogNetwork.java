@@ -76,6 +76,9 @@ final class LogNetwork implements Network {
             if (frame instanceof Frame.Hello) {
                 // Only a selection passes the quarantine of a removed member's address, and reaches its successor.
                 Adapter.toClassic(system).actorSelection(path).tell(part, null);
+            } else if (frame instanceof Frame.Await || frame instanceof Frame.Applied) {
+                // Confirmations go between any two members. The voters must see which links they have.
+                GuestRelay.tell(system, SystemActors.at(system, path), part);
             } else {
                 SystemActors.at(system, path).tell(part);
             }

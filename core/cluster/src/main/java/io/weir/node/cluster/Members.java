@@ -66,6 +66,12 @@ public final class Members {
     /** The cluster chooses whether the member is a core node. While it is none, {@link #EDGE_ROLE} is added outside of Pekko. */
     public static final String AUTO_ROLE = "auto";
 
+    /** A {@linkplain #isGuest guest} has it outside of Pekko. */
+    static final String GUEST_ROLE = "guest";
+
+    /** Ends with the uid of a guest's home. Only that node and the core nodes see it. */
+    private static final String HOME_ROLE = "home:";
+
     static final Comparator<Member> OLDEST_FIRST =
             Comparator.comparingInt(PrivateValues::upNumber).thenComparing(Members::id);
 
@@ -80,6 +86,7 @@ public final class Members {
     private final List<Member> members;
     private final List<Member> cores;
     private final int reachableCores;
+    private final boolean hasGuest;
     private final String region;
     private final Set<Member> unreachable;
     private final @Nullable Address leader;
@@ -124,6 +131,7 @@ public final class Members {
         this.unreachable = unreachable;
         this.leader = leader;
         this.cores = where(member -> isCore(member));
+        this.hasGuest = members.stream().anyMatch(member -> member.hasRole(GUEST_ROLE));
         String own = configuredRegion(self);
         this.region =
                 own.isEmpty() || members.stream().map(Members::configuredRegion).anyMatch(String::isEmpty) ? "" : own;
@@ -141,22 +149,49 @@ public final class Members {
                 : system.registerExtension(WATCH).current();
     }
 
+    /**
+     * The same as {@link #of} for the present member system, except on a {@linkplain #isGuest guest}: that has only the core nodes that it
+     * has begun to join.
+     */
+    public static Members asCore(ActorSystem<?> system) {
+        return MemberSystem.of(system).registerExtension(WATCH).built().asCore();
+    }
+
+    /**
+     * Whether this is a core node that cannot join the others, and takes part as an edge node meanwhile. It keeps its voter. When it has
+     * joined, it is a core node with the same {@link #id}.
+     */
+    public static boolean isGuest(ActorSystem<?> system) {
+        return MemberSystem.of(system).registerExtension(WATCH).built().guest();
+    }
+
+    /** Whether this member system may have a {@link Home} at some time. */
+    static boolean mayHaveHome(ActorSystem<?> system) {
+        return !of(system).isCore() || of(system).self().hasRole(RETURNING_ROLE);
+    }
+
+    /** Lets this core node follow its home until it is up in Pekko's cluster. */
+    static void becomeGuest(ActorSystem<?> system) {
+        system.registerExtension(WATCH)
+                .extend(before -> new Extra(before.homeView(), before.roster(), before.joins(), true));
+    }
+
     /** Sets all members, as an edge node has them from its home. */
     static void setHomeView(ActorSystem<?> system, Members known) {
         Watch watch = system.registerExtension(WATCH);
-        watch.extend(before -> new Extra(known, before.roster(), before.joins()));
+        watch.extend(before -> new Extra(known, before.roster(), before.joins(), before.visits()));
     }
 
     /** Sets the edge nodes, as a core node has them from the others. */
     static void setRoster(ActorSystem<?> system, Members edges) {
         Watch watch = system.registerExtension(WATCH);
-        watch.extend(before -> new Extra(before.homeView(), edges, before.joins()));
+        watch.extend(before -> new Extra(before.homeView(), edges, before.joins(), before.visits()));
     }
 
     /** Makes this node a core node: at once, or if it runs as an edge node, when it is up in Pekko's cluster. */
     static void becomeCore(ActorSystem<?> system) {
         Watch watch = system.registerExtension(WATCH);
-        watch.extend(before -> new Extra(before.homeView(), before.roster(), true));
+        watch.extend(before -> new Extra(before.homeView(), before.roster(), true, before.visits()));
     }
 
     /** Sets {@link #ended}. */
@@ -241,6 +276,23 @@ public final class Members {
      */
     public boolean isReachable(Member member) {
         return !unreachable.contains(member);
+    }
+
+    /** The home of a guest, if it is between this node and the member at that address. A guest has no link to some core nodes. */
+    public Optional<Member> relayTo(Address node) {
+        if (!hasGuest) {
+            return Optional.empty();
+        }
+        return where(other -> other.address().equals(node) && !isSelf(other)).stream()
+                .flatMap(other -> (isCore(other)
+                                ? roleValue(self, HOME_ROLE)
+                                : roleValue(other, HOME_ROLE).filter(_ -> isCore()))
+                        .stream())
+                .flatMap(uid -> cores.stream()
+                        .filter(core ->
+                                uid.equals(Long.toString(core.uniqueAddress().longUid()))))
+                .filter(home -> !isSelf(home) && !home.address().equals(node) && isReachable(home))
+                .findFirst();
     }
 
     /** In any status, reachable or not; without this node until it has begun to join. */
@@ -502,6 +554,27 @@ public final class Members {
         return members.stream().filter(counts).toList();
     }
 
+    /** Adds what only this node knows. */
+    private Members with(Set<String> gone, List<Long> voting, boolean hasEdges) {
+        Members whole =
+                new Members(self, members, unreachable, leader, gone, voting.isEmpty() ? voters : voting, hasEdges);
+        return whole.isCutOffRegion() ? whole.withSilentRegions() : whole;
+    }
+
+    /** Only a guest changes. */
+    static Member withHome(Member edge, long uid) {
+        return edge.hasRole(GUEST_ROLE) ? withRole(edge, HOME_ROLE + uid) : edge;
+    }
+
+    static Member withRole(Member member, String role) {
+        return PrivateValues.member(
+                member.uniqueAddress(),
+                PrivateValues.upNumber(member),
+                member.status(),
+                member.roles().incl(role),
+                member.appVersion());
+    }
+
     private static boolean serves(Member member) {
         return is(member, MemberStatus.up()) || is(member, MemberStatus.leaving());
     }
@@ -536,9 +609,10 @@ public final class Members {
      * What Pekko does not know.
      *
      * @param joins this node is to become a core node
+     * @param visits this core node has begun to be a guest
      */
     private record Extra(
-            @Nullable Members homeView, @Nullable Members roster, boolean joins) {}
+            @Nullable Members homeView, @Nullable Members roster, boolean joins, boolean visits) {}
 
     /** Holds the current view and calls the listeners. */
     private static final class Watch implements Extension {
@@ -548,8 +622,9 @@ public final class Members {
         private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
         private final ActorSystem<?> system;
         private final Cluster cluster;
-        private final AtomicReference<Extra> extension = new AtomicReference<>(new Extra(null, null, false));
+        private final AtomicReference<Extra> extension = new AtomicReference<>(new Extra(null, null, false, false));
         private volatile boolean core;
+        private volatile boolean wasUp;
         private volatile Set<String> ended = Set.of();
         private volatile List<Long> voters = List.of();
         private volatile @Nullable Built built;
@@ -561,7 +636,9 @@ public final class Members {
                 ReachabilityReports reports,
                 Extra extension,
                 List<Long> voters,
-                Members view) {}
+                Members view,
+                Members asCore,
+                boolean guest) {}
 
         Watch(ActorSystem<?> system) {
             this.system = system;
@@ -570,9 +647,13 @@ public final class Members {
             onEvent(system, "weir-members", ClusterDomainEvent.class, _ -> checkAfterEvent(FIRST_CHECK));
         }
 
+        Members current() {
+            return built().view;
+        }
+
         /** Compares by identity: between two equal states there may have been another, which a listener has read. */
         @SuppressWarnings("ReferenceEquality")
-        Members current() {
+        Built built() {
             Built last = built;
             CurrentClusterState state = cluster.state();
             ReachabilityReports reports = ReachabilityReports.of(system);
@@ -587,41 +668,42 @@ public final class Members {
                     || last.state.unreachable() != state.unreachable()
                     || !reports.isSameAs(last.reports)
                     || last.state.leader() != state.leader()) {
-                Members view = build(state, reports, more);
-                boolean knowsEdges = more.roster() != null || more.homeView() != null;
-                List<Long> known = voting.isEmpty() ? view.voters : voting;
-                Members whole =
-                        new Members(view.self, view.members, view.unreachable, view.leader, gone, known, knowsEdges);
-                last = new Built(
-                        state, reports, more, voting, whole.isCutOffRegion() ? whole.withSilentRegions() : whole);
+                last = build(state, reports, more, gone, voting);
                 built = last;
             }
-            return last.view;
+            return last;
         }
 
-        private Members build(CurrentClusterState state, ReachabilityReports reports, Extra more) {
+        private Built build(
+                CurrentClusterState state,
+                ReachabilityReports reports,
+                Extra more,
+                Set<String> gone,
+                List<Long> voting) {
             List<Member> all = List.copyOf(CollectionConverters.asJava(state.members()));
             Member own = cluster.selfMember();
             Member self = all.stream().filter(own::equals).findFirst().orElse(own);
             Members homeView = more.homeView();
-            if (more.joins() && (homeView == null || all.contains(self) && serves(self))) {
+            if (all.contains(self) && serves(self)) {
+                wasUp = true;
+            }
+            if (more.joins() && (homeView == null || wasUp)) {
                 core = true;
             }
-            if (!core) {
-                return homeView != null ? homeView : new Members(asEdge(self), List.of(), Set.of(), null);
-            }
+            boolean guest = more.visits() && !wasUp;
             Members cores = new Members(self, all, reports.missedBy(self, state.getUnreachable()), state.getLeader());
             Members edges = more.roster() != null ? more.roster() : homeView;
-            return edges == null || all.isEmpty() ? cores : merge(self, cores, edges);
-        }
-
-        private static Member asEdge(Member member) {
-            return PrivateValues.member(
-                    member.uniqueAddress(),
-                    PrivateValues.upNumber(member),
-                    member.status(),
-                    member.roles().incl(EDGE_ROLE),
-                    member.appVersion());
+            Members view;
+            if (homeView != null && (guest || !core)) {
+                view = homeView;
+            } else if (!core) {
+                view = new Members(withRole(self, EDGE_ROLE), List.of(), Set.of(), null);
+            } else {
+                view = edges == null || all.isEmpty() ? cores : merge(self, cores, edges);
+            }
+            Members whole = view.with(gone, voting, edges != null);
+            return new Built(
+                    state, reports, more, voting, whole, guest ? cores.with(gone, voting, false) : whole, guest);
         }
 
         void extend(UnaryOperator<Extra> change) {

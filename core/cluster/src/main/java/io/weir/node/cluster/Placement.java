@@ -83,7 +83,7 @@ public final class Placement {
         });
         Home home = Home.get(system);
         ActorRef<M> started = local.get();
-        if (started != null && Members.of(system).isCore()) {
+        if (started != null && !Members.mayHaveHome(system)) {
             return started;
         }
         Behavior<M> proxy = Behaviors.receiveMessage(message -> {

@@ -18,9 +18,9 @@ public interface Replica {
     record Found<D>(Outcome outcome, Optional<D> value) {}
 
     static Replica of(ActorSystem<?> system) {
-        return Members.of(system).isCore()
-                ? new CoreReplica(system)
-                : new PromotableReplica(system, EdgeReplica.get(system));
+        return Members.mayHaveHome(system)
+                ? new PromotableReplica(system, EdgeReplica.get(system))
+                : new CoreReplica(system);
     }
 
     /** @param initial the value before the first write */

@@ -104,13 +104,13 @@ public final class Voters implements Extension {
 
     private View view() {
         Optional<LogStatus> status =
-                Members.of(system).isCore() ? CoreLog.get(system).status() : Optional.empty();
+                Members.asCore(system).isCore() ? CoreLog.get(system).status() : Optional.empty();
         return status.map(log -> new View(
                         log.self().role() == Peer.Role.LEADER, present(log), problem(log), regions(log), links(log)))
                 .orElse(View.NONE);
     }
 
-    /** A node that has been removed cannot be asked, but it tells the members that it reaches. */
+    /** A node that has been removed is not asked, but it tells the members that it reaches. */
     private Map<String, String> links(LogStatus log) {
         Map<String, String> problems = new TreeMap<>();
         ClusterLog.get(system)
@@ -125,7 +125,8 @@ public final class Voters implements Extension {
             if (!members.contains(peer.address()) && peer.phase() == Peer.Phase.RUNNING && !unreached.isEmpty()) {
                 problems.put(peer.name(), staysOut(unreached));
             }
-            List<String> own = Members.of(system).isRemoved() ? log.unreachedBeside(peer) : List.of();
+            List<String> own =
+                    Members.of(system).isRemoved() || Members.isGuest(system) ? log.unreachedBeside(peer) : List.of();
             if (!own.isEmpty() && !own.contains(peer.name())) {
                 problems.put(log.self().name(), staysOut(own));
             }
@@ -135,8 +136,7 @@ public final class Voters implements Extension {
 
     private static String staysOut(List<String> unreached) {
         return "has no link to " + String.join(", ", unreached)
-                + ", and stays out of the cluster until that is repaired. It gets changes, but accepts none, and applies limits as"
-                + " an isolated node. Only its own status shows whether it can run the changes";
+                + ", and serves as an edge node until that is repaired. It keeps its vote, but owns no limits or sessions";
     }
 
     private Map<String, String> regions(LogStatus log) {

@@ -82,7 +82,7 @@ public final class Wire<M> {
 
     /** The actor of the node at that address. */
     public ActorRef<M> on(Address node) {
-        return Members.of(system).isRemoved() ? nowhere() : SystemActors.on(MemberSystem.of(system), node, name);
+        return Members.of(system).isRemoved() ? nowhere() : GuestRelay.on(MemberSystem.of(system), node, name);
     }
 
     private ActorRef<M> nowhere() {

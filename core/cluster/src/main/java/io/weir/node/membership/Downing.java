@@ -91,7 +91,7 @@ final class Downing {
     private static boolean hasVoters(
             LogStatus status, ActorSystem<?> system, Predicate<Member> alsoHere, boolean outsiders) {
         ReachabilityReports reports = ReachabilityReports.of(system);
-        Members members = Members.of(system);
+        Members members = Members.asCore(system);
         Map<Long, Boolean> reachable = members.cores().stream()
                 .filter(core -> outsiders || members.joined().contains(core))
                 .collect(Collectors.toMap(

@@ -10,8 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.Cluster;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Notices that this core node was admitted by a member that the others had already removed. They ignore its gossip but answer its
@@ -52,7 +54,9 @@ public final class JoinWatch {
         calls.serve(
                 IS_MEMBER,
                 id -> CompletableFuture.completedFuture(
-                        Members.ids(Members.of(system).all()).contains(id)));
+                        CollectionConverters.asJava(Cluster.get(system).state().members()).stream()
+                                .map(Members::id)
+                                .anyMatch(id::equals)));
         JoinWatch watch = new JoinWatch(system, calls, startOver);
         Members.onChange(system, () -> {
             if (watch.isJoining()) {
@@ -62,7 +66,7 @@ public final class JoinWatch {
     }
 
     private boolean isJoining() {
-        return Members.of(system).self().status().equals(MemberStatus.joining());
+        return Members.asCore(system).self().status().equals(MemberStatus.joining());
     }
 
     private boolean ask() {

@@ -270,7 +270,7 @@ final class Joining {
                 .filter(_ -> wanted.discoveryService().isEmpty());
         LogJoin join = new LogJoin(seeds, wanted.formAfter(), forced, new JoinEffects(waiting), clock.nanos());
         log.onChange(status -> {
-            Members members = Members.of(system);
+            Members members = Members.asCore(system);
             if (life.searches()) {
                 join.onStatus(
                         status,
@@ -356,6 +356,7 @@ final class Joining {
 
     private final class JoinEffects implements LogJoin.Effects {
         private final Consumer<String> waiting;
+        private boolean visits;
 
         JoinEffects(Consumer<String> waiting) {
             this.waiting = waiting;
@@ -367,6 +368,20 @@ final class Joining {
             Cluster.get(system)
                     .manager()
                     .tell(there.equals(system.address()) ? Join.create(there) : new JoinSeedNodes(List.of(there)));
+        }
+
+        @Override
+        public void stayOut(boolean lasts) {
+            if (!visits && (lasts || ClusterLog.get(system).removals().expectsReturn())) {
+                visits = true;
+                LOG.info("this node takes part as an edge node until it reaches all core nodes");
+                EdgeLink.visit(
+                        system,
+                        () -> CompletableFuture.completedFuture(log.status().stream()
+                                .flatMap(status -> status.withSameLog().stream())
+                                .map(peer -> AddressFromURIString.parse(peer.address()))
+                                .toList()));
+            }
         }
 
         @Override

@@ -148,14 +148,16 @@ public final class LifeDriver {
         }
     }
 
+    /** A guest is still joining. So it can start alone only with another member system. */
     private NodeLife.Facts facts(Attached present) {
-        Members members = Members.of(present.system);
+        Members members = Members.asCore(present.system);
+        boolean guest = Members.isGuest(present.system);
         return new NodeLife.Facts(
                 present.voter.status().map(LogJoin::contact).orElse(Contact.UNDECIDED),
-                members.standing(),
+                guest ? NodeLife.Standing.JOINING : members.standing(),
                 members.isCore(),
                 members.isIsolated(),
-                present.log.hasCaughtUpAsMember(),
+                !guest && present.log.hasCaughtUpAsMember(),
                 present.log.isUpToDate(),
                 !pauses.isCatchingUp());
     }

@@ -35,6 +35,13 @@ public final class LogJoin {
         /** Joins the cluster of that node, or forms one if it is this node. */
         void join(String address);
 
+        /**
+         * This node cannot join, but reaches a member that has a majority.
+         *
+         * @param lasts false while the replies of the others may be on their way
+         */
+        default void stayOut(boolean lasts) {}
+
         /** Makes this node the only voter. */
         void formAlone();
 
@@ -158,6 +165,9 @@ public final class LogJoin {
             if (!unreached.isEmpty()) {
                 effects.waitFor(linksTo(unreached));
                 warnOfLinks(unreached, known);
+                if (member.get().presence().majority()) {
+                    effects.stayOut(known > LEADER_NANOS);
+                }
             } else if (mayJoin(status, known)) {
                 join(member.get().address());
             }

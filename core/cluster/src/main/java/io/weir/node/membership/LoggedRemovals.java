@@ -76,7 +76,7 @@ final class LoggedRemovals implements RemovalPlan.Effects {
     }
 
     private void observe() {
-        Members members = Members.of(system);
+        Members members = Members.asCore(system);
         ReachabilityReports reports = ReachabilityReports.of(system);
         List<Member> present = members.cores().stream()
                 .filter(core -> !core.status().equals(MemberStatus.down()))
@@ -153,6 +153,9 @@ final class LoggedRemovals implements RemovalPlan.Effects {
                         nameOf(id),
                         RemovalPlan.FENCE.toSeconds()));
         fenced = ids;
+        if (ids.contains(Members.id(Members.of(system).self()))) {
+            removals.expectReturn();
+        }
         removals.setFenced(ids);
     }
 

@@ -99,7 +99,7 @@ final class Promotion {
     }
 
     private synchronized boolean begin(String voter) {
-        if (step != Step.NONE || Members.of(system).isCore()) {
+        if (step != Step.NONE || Members.asCore(system).isCore()) {
             return true;
         }
         if (!node.serves().getAsBoolean() || !markDisk()) {

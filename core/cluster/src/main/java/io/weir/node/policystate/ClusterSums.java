@@ -58,7 +58,7 @@ final class ClusterSums {
         this.clock = clock;
         CreditFile file = new CreditFile(dataDir.resolve("credit"));
         List<CreditFile.Left> left = file.takeLeft();
-        ledger = new SumLedger(scope.clock()::isMissed, file::open);
+        ledger = new SumLedger(ClusterLog.get(system).removals()::isMissed, file::open);
         log = ClusterLog.get(system);
         held = HeldCredit.of(system);
         driver = new LedgerDriver(scope, "weir-sums", "policy-sums", new Steps());
@@ -204,7 +204,10 @@ final class ClusterSums {
         @Override
         public void tick() {
             ledger.setRegions(Members.of(system).hasRegions());
-            ledger.tick(System.nanoTime(), clock.millis(), !log.isOutdated());
+            ledger.tick(
+                    System.nanoTime(),
+                    clock.millis(),
+                    !log.isOutdated() || log.removals().expectsReturn());
             if (followsRecalls) {
                 held.set(
                         KIND,

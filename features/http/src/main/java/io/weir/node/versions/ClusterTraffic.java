@@ -3,6 +3,7 @@ package io.weir.node.versions;
 import io.weir.config.model.EnumNames;
 import io.weir.node.cluster.ClusterCalls;
 import io.weir.node.cluster.CursorPull;
+import io.weir.node.cluster.GuestRelay;
 import io.weir.node.cluster.MessageParts;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.Wire;
@@ -52,7 +53,7 @@ public final class ClusterTraffic implements TrafficService {
     public ClusterTraffic(ActorSystem<?> system, ClusterCalls calls, VersionCallers own) {
         this.calls = calls;
         this.own = own;
-        Wire.host(system, WIRE, wire(own));
+        Wire.host(system, WIRE, wire(system, own));
         // A node's report is always fetched whole, so there is no cursor.
         CursorPull.Settings<String> settings = new CursorPull.Settings<>(
                 "version-callers", "version-callers-sync", "", Duration.ofMinutes(1), REPLY_TIMEOUT, false);
@@ -82,10 +83,10 @@ public final class ClusterTraffic implements TrafficService {
         return copies.catchUp();
     }
 
-    private static Behavior<TrafficMessage> wire(VersionCallers own) {
+    private static Behavior<TrafficMessage> wire(ActorSystem<?> system, VersionCallers own) {
         return Behaviors.receive(TrafficMessage.class)
                 .onMessage(TrafficMessage.Ask.class, ask -> {
-                    ask.replyTo().tell(reply(own));
+                    GuestRelay.tell(system, ask.replyTo(), reply(own));
                     return Behaviors.same();
                 })
                 .build();

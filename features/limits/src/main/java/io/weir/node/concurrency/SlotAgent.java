@@ -1,9 +1,12 @@
 package io.weir.node.concurrency;
 
+import io.weir.node.cluster.ClusterLog;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.OtherRegions;
 import io.weir.node.cluster.RegionMembers;
+import io.weir.node.cluster.Release;
+import io.weir.node.cluster.Removals;
 import io.weir.node.cluster.RoundTrips;
 import io.weir.node.cluster.Wire;
 import io.weir.node.concurrency.decide.GateTable;
@@ -13,9 +16,11 @@ import io.weir.node.support.OnDemandTask;
 import io.weir.protocol.cluster.SlotMessage;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -34,7 +39,11 @@ final class SlotAgent {
 
     final ConcurrencyLimits limits;
 
+    /** A node that has returned claims its slots well within this time. */
+    private static final Duration UNTIL_CLAIMED = Duration.ofSeconds(2);
+
     private final ActorSystem<?> system;
+    private final Removals removals;
     private final OtherRegions otherRegions = new OtherRegions();
     private final boolean regional;
     private final Wire<SlotMessage> wire;
@@ -45,12 +54,18 @@ final class SlotAgent {
     // Confined to the mailbox.
     private final SlotNode node;
     private final Map<String, ActorRef<SlotMessage>> peers = new HashMap<>();
+
+    /** The other members that are fenced, until their nodes have returned. */
+    private final Set<Member> awaited = new HashSet<>();
+
     private @Nullable RegionMembers near;
+    private boolean relays;
     private boolean isolated;
     private boolean removed;
 
     SlotAgent(ActorSystem<?> system, Mailbox mailbox, boolean regional) {
         this.system = system;
+        this.removals = ClusterLog.get(system).removals();
         this.mailbox = mailbox;
         this.regional = regional;
         limits = new ConcurrencyLimits(this::wake, NodeScope.clock(system));
@@ -64,6 +79,7 @@ final class SlotAgent {
                 regional ? "weir-slots-region" : "weir-slots",
                 message -> mailbox.execute(() -> receive(message)));
         Members.onChange(system, () -> mailbox.execute(this::setMembers));
+        removals.onFence(() -> mailbox.execute(this::setMembers));
     }
 
     private void receive(SlotMessage message) {
@@ -125,7 +141,7 @@ final class SlotAgent {
     }
 
     private void send(String id, SlotMessage message) {
-        if (removed) {
+        if (removed || !relays && message instanceof SlotMessage.Relayed) {
             return;
         }
         ActorRef<SlotMessage> peer = peers.computeIfAbsent(
@@ -145,8 +161,8 @@ final class SlotAgent {
         String id = Members.id(members.self());
         removed = members.isRemoved();
         if (removed) {
-            node.majority(false, System.nanoTime());
-            if (!members.isDeparting()) {
+            node.majority(removals.expectsReturn(), System.nanoTime());
+            if (!members.isDeparting() && !removals.expectsReturn()) {
                 node.assumeIsolated(System.nanoTime());
             }
             return;
@@ -157,6 +173,8 @@ final class SlotAgent {
             wake();
         }
         limits.hasRegions = members.hasRegions();
+        relays = members.allAtLeast(Release.V0_8_0);
+        keepSlotsOfFenced(members);
         peers.keySet().retainAll(Members.ids(members.all()));
         int absent = otherRegions.absentNodes(members);
         if (regional) {
@@ -167,6 +185,23 @@ final class SlotAgent {
             node.assumeIsolated(System.nanoTime());
         } else {
             setCores(members);
+        }
+    }
+
+    private void keepSlotsOfFenced(Members members) {
+        long now = System.nanoTime();
+        for (Member member : members.others()) {
+            if (removals.isFenced(Members.id(member)) && awaited.add(member)) {
+                node.keepSlotsOf(Members.id(member), now + Removals.MAX_RETURN.toNanos());
+            }
+        }
+        for (Member former : List.copyOf(awaited)) {
+            boolean isBack = members.serving().stream()
+                    .anyMatch(member -> member.address().equals(former.address()) && !member.equals(former));
+            if (isBack && !members.all().contains(former) || !removals.isFenced(Members.id(former))) {
+                awaited.remove(former);
+                node.keepSlotsOf(Members.id(former), now + UNTIL_CLAIMED.toNanos());
+            }
         }
     }
 
@@ -202,9 +237,11 @@ final class SlotAgent {
     }
 
     private void leaveIfDeparting(Members members, List<String> candidates) {
-        if (members.isDeparting() && !candidates.isEmpty()) {
-            node.leave(candidates.getFirst(), System.nanoTime());
-            step();
+        if (members.isDeparting() || removals.isFenced(Members.id(members.self()))) {
+            candidates.stream().filter(id -> !node.is(id)).findFirst().ifPresent(successor -> {
+                node.leave(successor, System.nanoTime());
+                step();
+            });
         }
     }
 }

@@ -2,6 +2,7 @@ package io.weir.node.limits;
 
 import io.weir.node.cluster.AgentMailbox;
 import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.MemberBatches;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.OtherRegions;
 import io.weir.node.cluster.RegionMembers;
@@ -9,7 +10,6 @@ import io.weir.node.cluster.Removals;
 import io.weir.node.cluster.RoundTrips;
 import io.weir.node.limits.LimitAgentCommand.Own;
 import io.weir.node.limits.decide.BucketKey;
-import io.weir.node.limits.decide.Detour;
 import io.weir.node.limits.decide.HandoverState;
 import io.weir.node.limits.decide.LeaseMessage;
 import io.weir.node.limits.decide.LimitMembers;
@@ -45,7 +45,8 @@ import org.slf4j.LoggerFactory;
  * and {@link LimitAgentCommand}s.
  *
  * <p>Owners, leases and shares belong to a member. While the node is removed, the agent decides as that member, with the last members that
- * it has seen and without messages, as on any isolated node. It begins anew when the next member is up.
+ * it has seen and without messages, as on any isolated node. While it {@linkplain Removals#expectsReturn expects to return}, requests
+ * wait instead. It begins anew when the next member is up.
  */
 final class LimitAgent {
     private static final Logger LOG = LoggerFactory.getLogger(LimitAgent.class);
@@ -116,6 +117,7 @@ final class LimitAgent {
         begin(circle.firstMember);
         setMembers();
         Members.onChange(system, () -> agent.tell(Own.MEMBERS));
+        removals.onFence(() -> agent.tell(Own.MEMBERS));
     }
 
     private void begin(String member) {
@@ -265,18 +267,12 @@ final class LimitAgent {
         }
     }
 
-    private void onBatch(byte[] message) {
-        RelayedBatch relayed = RelayedBatch.is(message) ? RelayedBatch.decode(message) : null;
-        if (relayed == null) {
-            receive(new BatchReader(message), Detour.DIRECT);
-        } else if (relayed.to().equals(self)) {
-            receive(new BatchReader(relayed.batch()), relayed.via());
-        } else {
-            outbox.passOn(relayed);
+    private void onBatch(byte[] bytes) {
+        MemberBatches.Arrival arrival = outbox.open(bytes);
+        if (arrival == null) {
+            return;
         }
-    }
-
-    private void receive(BatchReader batch, String via) {
+        BatchReader batch = new BatchReader(arrival.batch());
         // A member that is about to be removed may still reach a majority. For the limits it must be cut off.
         if (region == null && (removals.isFenced(batch.sender()) || removals.isFenced(self))) {
             return;
@@ -287,7 +283,7 @@ final class LimitAgent {
             hadAsks |= message instanceof LeaseMessage.Ask;
             receive(batch.sender(), message);
         }
-        outbox.received(batch.sender(), via, hadAsks, now);
+        outbox.received(batch.sender(), arrival, hadAsks, now);
     }
 
     private void receive(String member, MemberMessage message) {
@@ -365,6 +361,7 @@ final class LimitAgent {
     private void setMembers() {
         Members view = Members.of(system);
         String id = Members.id(view.self());
+        node.expectReturn(region == null && removals.expectsReturn());
         if (!removed && (view.isRemoved() || !id.equals(self))) {
             noteRemoval();
         }

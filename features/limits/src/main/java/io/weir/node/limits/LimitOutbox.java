@@ -1,24 +1,21 @@
 package io.weir.node.limits;
 
+import io.weir.node.cluster.MemberBatches;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.PeerConnections;
 import io.weir.node.cluster.Wire;
 import io.weir.node.cluster.decide.AskPace;
-import io.weir.node.limits.decide.Detour;
 import io.weir.node.limits.decide.LeaseMessage;
 import io.weir.node.limits.decide.LimitNode;
 import io.weir.node.limits.decide.MemberMessage;
 import io.weir.protocol.cluster.LimitMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.cluster.Member;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +31,7 @@ final class LimitOutbox implements LimitNode.Network {
     private final String self;
     private final Wire<Object> wire;
     private final PeerConnections connections;
-    private final PeerConnections.Channel channel;
+    private final MemberBatches batches;
     private final AskPace pace;
 
     /** Null within a region, where {@link #head} takes its place. */
@@ -48,10 +45,7 @@ final class LimitOutbox implements LimitNode.Network {
 
     private static final class Peer {
         final String id;
-        final ActorRef<Object> agent;
         final BatchWriter batch;
-        final Detour detour = new Detour();
-        String via = Detour.DIRECT;
         boolean pending;
         boolean urgent;
         boolean hasAsks;
@@ -60,9 +54,8 @@ final class LimitOutbox implements LimitNode.Network {
 
         long askedNanos;
 
-        Peer(String id, ActorRef<Object> agent, BatchWriter batch) {
+        Peer(String id, BatchWriter batch) {
             this.id = id;
-            this.agent = agent;
             this.batch = batch;
         }
     }
@@ -72,7 +65,7 @@ final class LimitOutbox implements LimitNode.Network {
         this.self = self;
         this.wire = circle.wire;
         this.connections = circle.connections;
-        this.channel = circle.channel;
+        this.batches = new MemberBatches(self, wire, connections, circle.channel);
         this.pace = new AskPace(nowNanos);
         this.shards = shards;
     }
@@ -80,29 +73,10 @@ final class LimitOutbox implements LimitNode.Network {
     void members(Members members, long nowNanos) {
         peers.keySet().retainAll(Members.ids(members.all()));
         pace.setMembers(members.count(), nowNanos);
-        List<String> relays = relays(members);
-        for (Member member : members.others()) {
-            Peer peer = peers.computeIfAbsent(
-                    Members.id(member), id -> new Peer(id, wire.on(member.address()), new BatchWriter(self)));
-            boolean betweenCores = members.isCore() && Members.isCore(member);
-            peer.detour.setRelays(
-                    betweenCores
-                            ? List.of()
-                            : relays.stream()
-                                    .filter(relay -> !relay.equals(peer.id))
-                                    .toList());
-        }
-    }
-
-    /** Within a region, the head keeps the shares of members that it cannot reach. */
-    private List<String> relays(Members members) {
-        return shards == null
-                ? List.of()
-                : members.active().stream()
-                        .filter(member -> Members.isCore(member) && !members.isSelf(member))
-                        .sorted(Comparator.comparing(member -> !members.isNear(member)))
-                        .map(Members::id)
-                        .toList();
+        // Within a region, the head keeps the shares of members that it cannot reach.
+        batches.setMembers(members, shards != null);
+        Members.ids(members.others())
+                .forEach(member -> peers.computeIfAbsent(member, id -> new Peer(id, new BatchWriter(self))));
     }
 
     @Override
@@ -117,7 +91,7 @@ final class LimitOutbox implements LimitNode.Network {
 
     private void add(Peer peer, MemberMessage message) {
         if (peer.batch.size() > BatchWriter.FULL_BYTES) {
-            sendBatch(peer);
+            batches.send(peer.id, peer.batch.finish(), System.nanoTime());
         }
         peer.batch.add(message);
         if (message instanceof LeaseMessage.Ask) {
@@ -128,27 +102,9 @@ final class LimitOutbox implements LimitNode.Network {
         markPending(peer);
     }
 
-    private void sendBatch(Peer peer) {
-        byte[] batch = peer.batch.finish();
-        Peer relay = peers.get(peer.via);
-        if (relay == null) {
-            transmit(peer, batch);
-        } else {
-            transmit(relay, new RelayedBatch(relay.id, peer.id, batch).encode());
-        }
-    }
-
-    private void transmit(Peer peer, byte[] message) {
-        if (!connections.send(peer.id, channel, message)) {
-            peer.agent.tell(message);
-        }
-    }
-
-    void passOn(RelayedBatch relayed) {
-        Peer peer = peers.get(relayed.to());
-        if (peer != null && relayed.via().equals(self)) {
-            transmit(peer, relayed.encode());
-        }
+    /** See {@link MemberBatches#open}. */
+    MemberBatches.@Nullable Arrival open(byte[] message) {
+        return batches.open(message);
     }
 
     private void markPending(Peer peer) {
@@ -159,10 +115,10 @@ final class LimitOutbox implements LimitNode.Network {
     }
 
     /** A batch has arrived. One with requests gets a reply in any case, which releases the member's next batch. */
-    void received(String member, String via, boolean hadAsks, long nowNanos) {
+    void received(String member, MemberBatches.Arrival arrival, boolean hadAsks, long nowNanos) {
         Peer peer = peers.get(member);
         if (peer != null) {
-            peer.detour.onReceive(via, nowNanos);
+            batches.onReceived(member, arrival, nowNanos);
             peer.asked = false;
             if (hadAsks) {
                 peer.urgent = true;
@@ -233,8 +189,7 @@ final class LimitOutbox implements LimitNode.Network {
     }
 
     private void flush(Peer peer, long nowNanos) {
-        peer.via = peer.detour.onSend(nowNanos);
-        sendBatch(peer);
+        batches.send(peer.id, peer.batch.finish(), nowNanos);
         if (peer.hasAsks) {
             peer.asked = true;
             peer.askedNanos = nowNanos;

@@ -78,7 +78,7 @@ public final class ClusterQuotas {
         this.former = former;
         log = ClusterLog.get(system);
         held = HeldCredit.of(system);
-        ledger = new QuotaLedger(uid(), scope.clock()::isMissed);
+        ledger = new QuotaLedger(uid(), log.removals()::isMissed);
         driver = new LedgerDriver(scope, "weir-quotas", "quota-claims", steps);
         Members.onNewSelf(system, () -> driver.execute(() -> ledger.continueAs(uid())));
         Members.onChange(system, this::wakeForCredit);
@@ -327,7 +327,7 @@ public final class ClusterQuotas {
         /** That includes a node that returns, which may have the limits of an old revision. The ledger then begins no step. */
         private boolean isIsolated(Members members) {
             return isolation.update(
-                    log.isOutdated(),
+                    log.isOutdated() && !log.removals().expectsReturn(),
                     members.hasRegions() && !members.isCore() && !returnsCredit && ledger.hasStandingCredit(),
                     () -> Home.get(system).isNear(members),
                     System.nanoTime());
@@ -359,7 +359,7 @@ public final class ClusterQuotas {
                 ledger.nextPolls(System.nanoTime()).forEach(ClusterQuotas.this::poll);
             }
             // Whether the others are reachable is only known to a member.
-            if (members.isServing() || stopping) {
+            if ((members.isServing() || stopping) && !log.isOutdated()) {
                 ledger.next(local(), members.count(), System.nanoTime(), clock.millis())
                         .ifPresent(step -> take(step)
                                 .whenComplete((result, _) -> driver.execute(() -> {

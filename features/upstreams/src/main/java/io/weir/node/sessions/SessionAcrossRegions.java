@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * substitute, and the session stays as it is for the other regions. One for each request.
  */
 record SessionAcrossRegions(SessionService gateway, SessionService region, CoreContext exchange, String key) {
-    private static final long EXTRA_WAIT_NANOS = 10_000_000_000L;
-
     /** @param shared the endpoint of the session, if this node has it */
     Outcome find(@Nullable String shared) {
         if (shared != null && isUsable(shared)) {
@@ -45,7 +43,7 @@ record SessionAcrossRegions(SessionService gateway, SessionService region, CoreC
 
     private Outcome propose(String proposed, @Nullable String shared) {
         // A wait may be needed at the gateway's owner and at the region's, and again for a move.
-        exchange.extendWait(EXTRA_WAIT_NANOS);
+        exchange.extendWait(StickyFilter.EXTRA_WAIT_NANOS);
         if (shared != null) {
             onShared(shared, proposed, true);
         } else {

@@ -2,11 +2,14 @@ package io.weir.node.sessions;
 
 import io.weir.config.model.Upstream.Sticky;
 import io.weir.node.cluster.AgentMailbox;
+import io.weir.node.cluster.ClusterLog;
+import io.weir.node.cluster.MemberBatches;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.PeerConnections;
 import io.weir.node.cluster.Periodic;
 import io.weir.node.cluster.RegionMembers;
+import io.weir.node.cluster.Removals;
 import io.weir.node.cluster.RoundTrips;
 import io.weir.node.cluster.Wire;
 import io.weir.node.cluster.decide.AskPace;
@@ -27,9 +30,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -40,7 +41,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +70,7 @@ final class SessionCircle implements SessionService {
 
     private final ActorSystem<?> system;
     private final NodeClock clock;
+    private final Removals removals;
     private final SessionTerms terms;
     private final boolean isRegional;
     private final Surroundings surroundings;
@@ -91,8 +92,9 @@ final class SessionCircle implements SessionService {
     private final AtomicBoolean called = new AtomicBoolean();
     private volatile SessionView view;
 
-    private Map<String, Member> members = Map.of();
-    private final Map<String, ActorRef<Object>> agents = new HashMap<>();
+    /** Null while this node is no member. */
+    private @Nullable MemberBatches batches;
+
     private long roundNanos = System.nanoTime();
     private long alarmNanos;
     private boolean hasAlarm;
@@ -129,6 +131,7 @@ final class SessionCircle implements SessionService {
         this.isRegional = isRegional;
         this.surroundings = surroundings;
         clock = NodeScope.clock(system);
+        removals = ClusterLog.get(system).removals();
         tables = new SessionTables(terms, capacity, new SecureRandom().nextLong());
         file = new SessionTablesFile(path);
         file.load(tables, clock.millis());
@@ -152,6 +155,7 @@ final class SessionCircle implements SessionService {
     void start() {
         agent.start(this::handle);
         Members.onChange(system, () -> agent.tell(Own.MEMBERS));
+        removals.onFence(() -> agent.tell(Own.MEMBERS));
     }
 
     @Override
@@ -173,7 +177,7 @@ final class SessionCircle implements SessionService {
 
     @Override
     public boolean followsHash(String upstream) {
-        return view.isolated() || tables.followsHash(upstream, System.nanoTime());
+        return view.isolated() && !removals.expectsReturn() || tables.followsHash(upstream, System.nanoTime());
     }
 
     @Override
@@ -260,10 +264,7 @@ final class SessionCircle implements SessionService {
         long now = System.nanoTime();
         try {
             switch (message) {
-                case byte[] batch -> {
-                    node.receive(SessionBatch.decode(batch), now);
-                    saving.wake();
-                }
+                case byte[] batch -> receive(batch, now);
                 case Placed placed -> {
                     followMembers(now); // the entity can start before this node hears that it is up
                     node.place(placed.group, placed.isHere, now);
@@ -274,14 +275,21 @@ final class SessionCircle implements SessionService {
             }
             long untilRound = takeInputs(now);
             long untilStep = node.step(now);
-            wakeAfter(
-                    untilRound == 0 || untilStep == 0
-                            ? Math.max(untilRound, untilStep)
-                            : Math.min(untilRound, untilStep),
-                    now);
+            wakeAfter(SessionNode.earlier(untilRound, untilStep), now);
         } catch (RuntimeException e) {
             LOG.error("a message of the sticky sessions could not be handled", e);
             wakeAfter(TimeUnit.MILLISECONDS.toNanos(100), now);
+        }
+    }
+
+    private void receive(byte[] message, long now) {
+        MemberBatches ways = batches;
+        MemberBatches.Arrival arrival = ways == null ? null : ways.open(message);
+        if (ways != null && arrival != null) {
+            SessionBatch batch = SessionBatch.decode(arrival.batch());
+            ways.onReceived(batch.from(), arrival, now);
+            node.receive(batch, now);
+            saving.wake();
         }
     }
 
@@ -332,12 +340,19 @@ final class SessionCircle implements SessionService {
                         : all.serving().stream().filter(member -> !isOut && Members.isCore(member)))
                 .map(Members::id)
                 .toList();
-        members = scope.stream().collect(Collectors.toMap(Members::id, member -> member));
-        agents.clear();
+        if (isOut) {
+            batches = null;
+        } else {
+            if (batches == null || !self.equals(view.self())) {
+                batches = new MemberBatches(self, wire, connections, channel);
+            }
+            batches.setMembers(all, !isRegional);
+        }
         view = new SessionView(
                 self,
                 keepers,
-                members.keySet().stream()
+                scope.stream()
+                        .map(Members::id)
                         .filter(id -> !keepers.contains(id))
                         .sorted()
                         .toList(),
@@ -348,6 +363,7 @@ final class SessionCircle implements SessionService {
                         .collect(Collectors.toSet()),
                 keepers.isEmpty() || !isRegional && all.isIsolated());
         pace.setMembers(scope.size(), now);
+        node.expectReturn(removals.expectsReturn());
         node.setView(view, now);
     }
 
@@ -361,10 +377,8 @@ final class SessionCircle implements SessionService {
     private final class Effects implements SessionNode.Effects {
         @Override
         public void send(String id, SessionBatch batch) {
-            Member member = members.get(id);
-            byte[] message = batch.encode();
-            if (member != null && !connections.send(id, channel, message)) {
-                agents.computeIfAbsent(id, _ -> wire.on(member.address())).tell(message);
+            if (batches != null) {
+                batches.send(id, batch.encode(), System.nanoTime());
             }
         }
 
@@ -380,7 +394,7 @@ final class SessionCircle implements SessionService {
 
         @Override
         public boolean isMissed(long overdueNanos) {
-            return clock.isMissed(overdueNanos);
+            return removals.isMissed(overdueNanos);
         }
 
         @Override

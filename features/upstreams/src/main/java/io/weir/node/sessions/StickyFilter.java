@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * balanced normally. {@link SessionWatch} follows what then becomes of the session.
  */
 public final class StickyFilter implements Filter {
+    /** The sessions end each wait with a guess, but later on slow nodes, and on one that changes its member. */
+    static final long EXTRA_WAIT_NANOS = 10_000_000_000L;
+
     private final SessionService sessionService;
     private final Map<Sticky.Learned, KeyReader> readers = new HashMap<>();
     private final Map<Sticky.Learned, IssuedKey> issuedKeys = new HashMap<>();
@@ -92,6 +95,7 @@ public final class StickyFilter implements Filter {
             if (key != null && !Assignment.NOWHERE.equals(cached)) {
                 boolean hasWeight = split.hasWeight(i);
                 int index = i;
+                exchange.extendWait(EXTRA_WAIT_NANOS);
                 // A session at an upstream without weight ends, or the client would go back when the weight returns.
                 sessionsOf(upstream).assign(upstream.name(), key, Assignment.NOWHERE, null, exchange.loop(), found -> {
                     boolean isHere = !found.equals(Assignment.NOWHERE);
@@ -153,6 +157,7 @@ public final class StickyFilter implements Filter {
             }
             return Outcome.CONTINUE; // otherwise the balancer reports that there is no endpoint
         }
+        exchange.extendWait(EXTRA_WAIT_NANOS);
         assign(exchange, upstream, key, proposed.id(), cached, true);
         return Outcome.WAIT;
     }

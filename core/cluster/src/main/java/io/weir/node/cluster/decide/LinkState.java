@@ -68,6 +68,11 @@ public final class LinkState {
             return true;
         }
 
+        /** Whether this node serves already, so that requests wait for its first home. */
+        default boolean isGuest() {
+            return false;
+        }
+
         /** Whether this node is starting, and short of CPU. */
         boolean isStarved();
 
@@ -185,7 +190,9 @@ public final class LinkState {
         }
         if (needsHome(now) || homeCutOff) {
             // The nodes of a region must return together, or each part would have the regional limits for itself.
-            if (homeCutOff || searches < (joined ? EAGER_SEARCHES : FIRST_EAGER_SEARCHES) || searches % 5 == 0) {
+            if (homeCutOff
+                    || searches < (joined || effects.isGuest() ? EAGER_SEARCHES : FIRST_EAGER_SEARCHES)
+                    || searches % 5 == 0) {
                 effects.search();
             }
             searches++;

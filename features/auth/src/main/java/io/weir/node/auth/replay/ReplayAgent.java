@@ -3,6 +3,7 @@ package io.weir.node.auth.replay;
 import io.weir.node.auth.ReplayDetector;
 import io.weir.node.auth.signature.decide.ReplayCache;
 import io.weir.node.auth.signature.decide.ReplayCache.ReplayVote;
+import io.weir.node.cluster.GuestRelay;
 import io.weir.node.cluster.Members;
 import io.weir.node.cluster.NodeScope;
 import io.weir.node.cluster.Periodic;
@@ -156,7 +157,7 @@ final class ReplayAgent {
         for (Member member : members.voters()) {
             ActorRef<ReplayMessage> replayAgent = agents.get(member.address());
             if (replayAgent != null) {
-                replayAgent.tell(question);
+                GuestRelay.tell(system, replayAgent, question);
                 asked++;
             }
         }
@@ -188,7 +189,7 @@ final class ReplayAgent {
 
     private Behavior<ReplayCommand> onMessage(ReplayCommand.Wire wire) {
         if (wire.message() instanceof ReplayMessage.Show shown) {
-            shown.replyTo().tell(new ReplayMessage.Voted(shown.ballot(), vote(shown)));
+            GuestRelay.tell(system, shown.replyTo(), new ReplayMessage.Voted(shown.ballot(), vote(shown)));
         } else if (wire.message() instanceof ReplayMessage.Voted voted) {
             Open open = ballots.get(voted.ballot());
             if (open != null) {

@@ -49,6 +49,9 @@ final class SlotClient {
     private List<String> cores = List.of();
     private int members = 1;
     private String coordinator = "";
+    /** Whether a reply has named it since the members last changed. It may then be one to which this node has no link. */
+    private boolean named;
+
     private long sequence;
     private long heard;
     private boolean awaitsReply;
@@ -86,6 +89,7 @@ final class SlotClient {
     }
 
     void members(List<String> reachableCores, int count) {
+        named &= reachableCores.equals(cores);
         cores = reachableCores;
         members = Math.max(1, count);
     }
@@ -200,16 +204,19 @@ final class SlotClient {
         }
     }
 
-    void onCoordinator(Coordinator found, long nowNanos) {
+    /** Returns whether the node follows this reply. */
+    boolean onCoordinator(Coordinator found, long nowNanos) {
         if (found.sequence() != sequence || !awaitsReply) {
-            return;
+            return false;
         }
         if (found.from().equals(found.id())) {
             endIsolation(nowNanos);
         }
         reset |= incomplete || !found.id().equals(coordinator);
         coordinator = found.id();
+        named = true;
         abandonClaims();
+        return true;
     }
 
     /** Returns whether the node was isolated. */
@@ -284,7 +291,7 @@ final class SlotClient {
     }
 
     private void sendClaims(long nowNanos) {
-        if (!cores.contains(coordinator) && !leased && !cores.isEmpty()) {
+        if (!named && !cores.contains(coordinator) && !leased && !cores.isEmpty()) {
             coordinator = cores.getFirst();
             reset = true;
         }

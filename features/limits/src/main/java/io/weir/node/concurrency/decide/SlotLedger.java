@@ -98,9 +98,10 @@ final class SlotLedger {
     }
 
     /** Frees the slots of silent nodes. One that is only slow no longer uses them, but may still have requests in flight. */
-    void tick(long nowNanos) {
+    void tick(Set<String> kept, long nowNanos) {
         for (Lease lease : List.copyOf(leases.values())) {
-            if (nowNanos - lease.claimedNanos >= SlotTimes.RECLAIM + patience.extraNanos(nowNanos)) {
+            if (nowNanos - lease.claimedNanos >= SlotTimes.RECLAIM + patience.extraNanos(nowNanos)
+                    && !kept.contains(lease.node)) {
                 List.copyOf(lease.holders.keySet()).forEach(key -> remove(lease, key, nowNanos));
                 leases.remove(lease.node);
                 due.remove(lease);

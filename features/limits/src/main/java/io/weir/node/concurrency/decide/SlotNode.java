@@ -10,6 +10,7 @@ import io.weir.protocol.cluster.SlotMessage.Find;
 import io.weir.protocol.cluster.SlotMessage.Grants;
 import io.weir.protocol.cluster.SlotMessage.Handover;
 import io.weir.protocol.cluster.SlotMessage.Promise;
+import io.weir.protocol.cluster.SlotMessage.Relayed;
 import io.weir.protocol.cluster.SlotMessage.Unknown;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -43,6 +44,7 @@ public final class SlotNode {
     private final SlotInbox inbox;
     private final BiConsumer<String, SlotMessage> network;
     private final Queue<SlotMessage> local = new ArrayDeque<>();
+    private final SlotWays ways;
     private final SlotClient client;
     private final Patience patience = new Patience(SlotTimes.MAX_PATIENCE);
     private SlotLedger ledger;
@@ -51,6 +53,7 @@ public final class SlotNode {
     private final Map<String, Claims> deferred = new LinkedHashMap<>();
 
     private final Map<GateTable, HeldRequests> holds = new HashMap<>();
+    private final Map<String, Long> kept = new HashMap<>();
     private int members = 1;
     private int holdShares = 1;
     private long tickedNanos;
@@ -60,6 +63,7 @@ public final class SlotNode {
         this.self = self;
         this.inbox = inbox;
         this.network = network;
+        this.ways = new SlotWays(network);
         this.client = new SlotClient(self, inbox, this::send, nowNanos);
         this.ledger = new SlotLedger(self, this::send, patience);
         this.term = new CoordinatorTerm(self, this::send, ledger::clear, patience, nowNanos);
@@ -87,7 +91,7 @@ public final class SlotNode {
         if (member.equals(self)) {
             local.add(message);
         } else {
-            network.accept(member, message);
+            ways.send(member, message);
         }
     }
 
@@ -139,22 +143,52 @@ public final class SlotNode {
                 .change(hold);
     }
 
+    /** Until then, the slots of this member count although it is silent. It has requests in flight, and returns as another member. */
+    public void keepSlotsOf(String member, long untilNanos) {
+        kept.put(member, untilNanos);
+    }
+
     public void receive(SlotMessage message, long nowNanos) {
+        receive(message, SlotWays.DIRECT, nowNanos);
+    }
+
+    private void receive(SlotMessage message, String via, long nowNanos) {
         advance(nowNanos);
         switch (message) {
-            case Claims claims -> onClaims(claims, nowNanos);
-            case Grants grants -> client.onGrants(grants, nowNanos);
-            case Unknown unknown -> client.onUnknown(unknown.sequence());
-            case Coordinator found -> client.onCoordinator(found, nowNanos);
-            case Find find -> {
-                term.needed(nowNanos);
-                if (term.isElected(nowNanos)) {
-                    send(find.from(), new Coordinator(self, find.sequence(), self));
+            case Relayed relayed when relayed.to().equals(self) -> receive(relayed.message(), relayed.via(), nowNanos);
+            case Relayed relayed -> {
+                if (relayed.via().equals(self)) {
+                    network.accept(relayed.to(), relayed);
                 }
             }
+            case Claims claims -> {
+                ways.onClaims(claims.from(), via);
+                onClaims(claims, nowNanos);
+            }
+            case Grants grants -> client.onGrants(grants, nowNanos);
+            case Unknown unknown -> client.onUnknown(unknown.sequence());
+            case Coordinator found -> {
+                if (client.onCoordinator(found, nowNanos)) {
+                    ways.onCoordinator(found.id(), via, nowNanos);
+                }
+            }
+            case Find find -> onFind(find, via, nowNanos);
             case Candidacy candidacy -> term.onCandidacy(candidacy, nowNanos);
             case Handover handover -> term.onHandover(handover, nowNanos);
             case Promise promise -> term.onPromise(promise, nowNanos);
+        }
+    }
+
+    private void onFind(Find find, String via, long nowNanos) {
+        term.needed(nowNanos);
+        String rival = term.rival(nowNanos);
+        boolean isOwn = find.from().equals(self);
+        if (term.isElected(nowNanos) && isOwn) {
+            local.add(new Coordinator(self, find.sequence(), self));
+        } else if (term.isElected(nowNanos)) {
+            ways.send(find.from(), new Coordinator(self, find.sequence(), self), via);
+        } else if (!isOwn && via.equals(SlotWays.DIRECT) && !rival.isEmpty() && !rival.equals(find.from())) {
+            network.accept(rival, new Relayed(self, rival, find));
         }
     }
 
@@ -187,7 +221,9 @@ public final class SlotNode {
         if (nowNanos - tickedNanos >= TICK_NANOS / 2) {
             tickedNanos = nowNanos;
             client.tick(nowNanos);
-            ledger.tick(nowNanos);
+            kept.values().removeIf(until -> nowNanos - until >= 0);
+            ledger.tick(kept.keySet(), nowNanos);
+            ways.tick(!ledger.isEmpty() || !deferred.isEmpty(), nowNanos);
         }
         long next = serveHolds(nowNanos);
         exchangeMessages(nowNanos);
@@ -204,7 +240,8 @@ public final class SlotNode {
                     && (term.isElected(nowNanos) || !term.rival(nowNanos).isEmpty())) {
                 List<Claims> waiting = List.copyOf(deferred.values());
                 deferred.clear();
-                waiting.forEach(claims -> receive(claims, nowNanos));
+                advance(nowNanos);
+                waiting.forEach(claims -> onClaims(claims, nowNanos));
             }
             term.send(nowNanos);
             if (term.isElected(nowNanos)) {

@@ -109,6 +109,11 @@ public final class LimitNode {
         leases.membership().assumeIsolated(nowNanos);
     }
 
+    /** While this is set, the node is not isolated: it uses only the shares that owners reserve, and other requests wait. */
+    public void expectReturn(boolean expected) {
+        leases.membership().expectsReturn = expected;
+    }
+
     boolean isRecovering() {
         return owners.isRecovering();
     }

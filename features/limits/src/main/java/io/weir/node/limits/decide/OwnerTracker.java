@@ -196,7 +196,10 @@ final class OwnerTracker {
             if (!isLost(last, node.times, nowNanos)) {
                 return null;
             }
-            return new Share(last.lastNanos() + node.times.wake(), last.members(), node.isShareCounted(last, nowNanos));
+            boolean counted = node.isShareCounted(last, nowNanos);
+            return counted || !node.expectsReturn
+                    ? new Share(last.lastNanos() + node.times.wake(), last.members(), counted)
+                    : null;
         }
 
         /** Control side. Records a ping and drops any active share. */
@@ -253,6 +256,9 @@ final class OwnerTracker {
         /** The node is leaving and never activates a share again. */
         volatile boolean retired;
 
+        /** The node reaches a majority, and is about to go on as another member. */
+        volatile boolean expectsReturn;
+
         /** When this member has taken the place of another one in the process. Control side only. */
         private OptionalLong continuedNanos = OptionalLong.empty();
 
@@ -280,7 +286,7 @@ final class OwnerTracker {
 
         /** Whether this node has sought a majority in vain for T3. */
         boolean isIsolated(long nowNanos) {
-            return inDoubt && nowNanos - isolatedSince() >= 0;
+            return inDoubt && !expectsReturn && nowNanos - isolatedSince() >= 0;
         }
 
         /** Shares begin with the tokens of two seconds, so that the first requests find some, but with none that the former member had. */

@@ -13,6 +13,7 @@ import io.weir.policy.api.testkit.Scale;
 import io.weir.policy.api.testkit.Seeds;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -354,6 +355,43 @@ class SlotSimulationTest {
         world.peak = 0;
         world.runUntil(20_000);
         assertThat(world.peak).isEqualTo(12);
+    }
+
+    @Test
+    void aBrokenLinkEndsNoLease() {
+        Seeds.ofCommit(Scale.of(12, 400)).forEach(seed -> {
+            SlotWorld world = new SlotWorld(seed, 3, 1, limit(4, 30));
+            world.nodes.forEach(node -> node.logic.majority(true, node.nanos()));
+            world.serviceMillis = () -> 3000;
+            world.load(0, 70_000, 4);
+            Set<Integer> ends = Set.of(0, 1 + Math.floorMod(seed, 3));
+            world.after(2000, () -> world.isCut = (from, to) -> ends.contains(from) && ends.contains(to));
+            world.runUntil(70_000);
+
+            assertThat(world.peak).isEqualTo(4);
+            assertThat(world.arrived(10_000, 70_000))
+                    .filteredOn(one -> one.started >= 0)
+                    .map(one -> one.node.index)
+                    .containsAll(ends);
+        });
+    }
+
+    @Test
+    void theSlotsOfAMemberThatReturnsAsAnotherCountMeanwhile() {
+        SlotWorld world = new SlotWorld(4, 3, 0, limit(1, 0));
+        world.serviceMillis = () -> 20_000;
+        world.send(0, 0, NORMAL, 0);
+        world.runUntil(1000);
+        Node fenced = world.nodes.getFirst();
+        world.nodes.forEach(node -> node.logic.keepSlotsOf("0", node.nanos() + 12_000_000_000L));
+        fenced.logic.leave("1", fenced.nanos());
+        world.after(4000, () -> world.isCut = (from, to) -> from == 0 || to == 0);
+        world.load(1000, 15_000, 5, () -> 2, () -> 0);
+
+        world.runUntil(12_500);
+        assertThat(world.peak).isOne();
+        world.runUntil(15_000);
+        assertThat(world.peak).as("if it does not return").isEqualTo(2);
     }
 
     @Test

@@ -315,6 +315,20 @@ class NodeLeasesTest {
     }
 
     @Test
+    void aNodeThatExpectsToReturnUsesItsShareOnlyWhileThatIsReserved() {
+        LimitCell cell = Fixture.cell(a, KEY, 0);
+        ping(owner, ms(100), a, b, c);
+        a.membership().expectsReturn = true;
+        assertThat(admit(cell, 50, ms(1_000))).isEqualTo(10);
+
+        a.membership().assumeIsolated(ms(5_500));
+        assertThat(cell.admit(ms(5_500))).isEqualTo(LimitCell.WAIT);
+
+        a.membership().expectsReturn = false;
+        assertThat(admit(cell, 1, ms(5_500))).isOne();
+    }
+
+    @Test
     void aPingPutsTheShareToSleep() {
         LimitCell cell = Fixture.cell(a, KEY, 0);
         ping(owner, ms(100), a, b, c);

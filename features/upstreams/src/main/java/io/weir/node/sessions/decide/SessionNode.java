@@ -71,6 +71,7 @@ public final class SessionNode {
     /** This node's requests, oldest first. */
     private final Queue<SessionRequest> timed = new ArrayDeque<>();
 
+    private boolean expectsReturn;
     private int openRequests;
     private long lastNumber;
     private long tickedNanos;
@@ -150,6 +151,11 @@ public final class SessionNode {
         return !sent.isEmpty();
     }
 
+    /** While this is set, an isolated node uses the sessions that it knows, and lets other requests wait for their deadline. */
+    public void expectReturn(boolean expected) {
+        expectsReturn = expected;
+    }
+
     public void setView(SessionView next, long now) {
         SessionView before = peers.view;
         if (next.equals(before)) {
@@ -190,7 +196,7 @@ public final class SessionNode {
                 wake(number);
             }
         }
-        if (next.isolated()) {
+        if (next.isolated() && !expectsReturn) {
             timed.forEach(this::guess);
             timed.clear();
         }
@@ -260,7 +266,7 @@ public final class SessionNode {
         request.waiters.add(reply);
         latest.put(session, request);
         openRequests++;
-        if (peers.view.isolated()) {
+        if (peers.view.isolated() && !expectsReturn) {
             guess(request);
         } else {
             timed.add(request);
@@ -677,7 +683,7 @@ public final class SessionNode {
     }
 
     /** Of two pauses, where 0 is none. */
-    static long earlier(long one, long other) {
+    public static long earlier(long one, long other) {
         return one == 0 || other == 0 ? Math.max(one, other) : Math.min(one, other);
     }
 }

@@ -226,8 +226,7 @@ public final class SessionTables {
                     Math.clamp(SessionTable.SEGMENTS * elapsedNanos / cycleNanos, 1, SessionTable.SEGMENTS / 8),
                     nowNanos);
             if (table.size() > 0) {
-                long own = Math.max(SWEEP_NANOS, cycleNanos / 16);
-                pause = pause == 0 ? own : Math.min(pause, own);
+                pause = SessionNode.earlier(pause, Math.max(SWEEP_NANOS, cycleNanos / 16));
             }
         }
         tables.values().removeIf(table -> table.size() == 0);

@@ -177,6 +177,27 @@ class SessionNodeTest {
     }
 
     @Test
+    void aNodeThatExpectsToReturnServesWhatItKnowsAndGuessesNothing() {
+        request(0, "old", "a");
+        node(0).node.expectReturn(true);
+        world.members.stream().skip(1).forEach(other -> world.cut(node(0), other));
+        world.announce(0);
+        world.run(MS);
+        assertThat(request(0, "old", "b")).isEqualTo(new Reply("a", Outcome.FOUND, 0));
+        List<String> replies = new ArrayList<>();
+        request(1, "new", "c");
+        node(0).request("new", "a", (endpoint, _) -> replies.add(endpoint));
+        world.run(500 * MS);
+        assertThat(replies).isEmpty();
+
+        world.cuts.clear();
+        world.announce(0);
+        world.run(1_000 * MS);
+
+        assertThat(replies).containsExactly("c");
+    }
+
+    @Test
     void theNewestFileOfAnyCoreNodeCountsAfterARestartOfAll() {
         request(0, "k", "a");
         world.run(50 * MS);

@@ -1,4 +1,4 @@
-package io.weir.node.limits.decide;
+package io.weir.node.cluster.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.weir.node.limits;
+package io.weir.node.cluster;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 /** A batch that a core node passes on to another member. Both are named by their ids. */
 @SuppressWarnings("ArrayRecordComponent")
 record RelayedBatch(String via, String to, byte[] batch) {
-    /** No batch begins with it: see {@link BatchWriter#FORMAT}. */
+    /** No batch begins with it. */
     private static final byte MARK = 0;
 
     static boolean is(byte[] message) {
