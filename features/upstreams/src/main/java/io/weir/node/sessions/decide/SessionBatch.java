@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One message of a {@link SessionLink}.
  *
- * @param generation changes when the sender has dropped items
+ * @param generation rises when the sender has dropped items. Its upper half, unless that is 0, tells for which member the batch is
  * @param number 0 if it only acknowledges
  * @param first the number of the sender's oldest batch without an acknowledgement
  * @param acknowledged the last batch that the sender has received, of the receiver's {@code acknowledgedGeneration}

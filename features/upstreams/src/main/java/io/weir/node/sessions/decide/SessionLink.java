@@ -131,7 +131,7 @@ final class SessionLink {
         if (batch.generation() <= peerGeneration) {
             return false;
         }
-        boolean lost = peerGeneration != 0 || batch.first() > 1 || batch.generation() != 1;
+        boolean lost = peerGeneration != 0 || batch.first() > 1 || (int) batch.generation() != 1;
         peerGeneration = batch.generation();
         received = batch.first() - 1;
         return lost;

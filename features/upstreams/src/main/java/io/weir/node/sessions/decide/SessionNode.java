@@ -439,7 +439,7 @@ public final class SessionNode {
 
     public void receive(SessionBatch batch, long now) {
         String from = batch.from();
-        if (!peers.has(from)) {
+        if (!peers.has(from) || peers.isForAnother(batch)) {
             return;
         }
         SessionLink link = peers.link(from, now);

@@ -1,6 +1,7 @@
 package io.weir.node.sessions.decide;
 
 import io.weir.node.state.decide.Patience;
+import io.weir.protocol.hash.Rendezvous;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,7 @@ final class SessionPeers {
 
     private Set<String> members = Set.of();
     private Set<String> silent = Set.of();
+    private long ownTag;
     private long extraNanos;
     private long roundTripNanos;
 
@@ -42,6 +44,7 @@ final class SessionPeers {
     SessionPeers(String self, SessionNode.Effects effects) {
         this.effects = effects;
         view = SessionView.alone(self);
+        ownTag = tagOf(self);
     }
 
     String self() {
@@ -54,6 +57,7 @@ final class SessionPeers {
             generations.clear();
         }
         view = next;
+        ownTag = tagOf(next.self());
         isKeeper = next.keepers().contains(next.self());
         isHolder = next.holders().contains(next.self());
         holders = next.holders().stream()
@@ -84,7 +88,18 @@ final class SessionPeers {
     }
 
     private long nextGeneration(String member) {
-        return generations.merge(member, 1L, Long::sum);
+        return generations.merge(member, tagOf(member) + 1, (last, _) -> last + 1);
+    }
+
+    /** The upper half of the generations of the links to that member. */
+    private static long tagOf(String member) {
+        return (Rendezvous.hash(member) >>> (Integer.SIZE + 1)) << Integer.SIZE;
+    }
+
+    /** A member that has not learned of a restart sends to the same address. Its numbers and answers mean nothing to the successor. */
+    boolean isForAnother(SessionBatch batch) {
+        long tag = (batch.generation() >>> Integer.SIZE) << Integer.SIZE;
+        return tag != 0 && tag != ownTag;
     }
 
     void send(String member, SessionItem item, boolean awaited, long nowNanos) {

@@ -198,6 +198,18 @@ class SessionNodeTest {
     }
 
     @Test
+    void aBatchForAnEarlierMemberAtTheSameAddressIsIgnored() {
+        long ofEarlier = ((long) Integer.MAX_VALUE << Integer.SIZE) + 1;
+        for (int sender : List.of(1, 2)) {
+            node(0).node
+                    .receive(new SessionBatch(node(sender).id, ofEarlier, 300, 300, 1, 57, 0, 0, List.of()), world.now);
+        }
+
+        IntStream.range(0, 40)
+                .forEach(key -> assertThat(request(0, "k" + key, "a").outcome()).isEqualTo(Outcome.FOUND));
+    }
+
+    @Test
     void theNewestFileOfAnyCoreNodeCountsAfterARestartOfAll() {
         request(0, "k", "a");
         world.run(50 * MS);
