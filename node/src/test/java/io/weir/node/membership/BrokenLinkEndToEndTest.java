@@ -170,6 +170,34 @@ class BrokenLinkEndToEndTest {
         assertThat(cluster.node(member).output()).doesNotContain("joins again");
     }
 
+    /** Either end may then be the one that stays out. Its voter does not hear the other one. */
+    @Test
+    void theNodeBetweenTheEndsCrashesAndReturns() {
+        cluster = EmbeddedCluster.start(folder, 3, document("first"));
+        int middle = leader();
+        List<Integer> all = List.of(0, 1, 2);
+        Map<String, String> sessions = new HashMap<>();
+        IntStream.range(0, 32)
+                .forEach(i -> sessions.put(
+                        "early-" + i, get(i % 3, "/learned", "early-" + i).body()));
+        cut((middle + 1) % 3, (middle + 2) % 3);
+        Await.until(
+                () -> "one end is an edge node",
+                () -> all.stream().anyMatch(node -> role(middle, node).equals("edge")));
+
+        cluster.node(middle).kill();
+        Await.until(() -> "both ends are isolated", () -> isIsolated((middle + 1) % 3) && isIsolated((middle + 2) % 3));
+        cluster.startAgain(middle);
+
+        Await.until(
+                () -> "all take part",
+                () -> all.stream().noneMatch(node -> role(middle, node).isEmpty() || isIsolated(node)));
+        IntStream.range(0, 48)
+                .forEach(i -> sessions.put(
+                        "late-" + i, get(i % 3, "/learned", "late-" + i).body()));
+        keepTheirEndpoints(sessions, all);
+    }
+
     /** The third node has restarted, so no node that the removed end reaches knows it as a former member. */
     @Test
     void aRemovedEndLearnsOfItsRemovalFromANodeThatHasNeverKnownIt() {

@@ -701,7 +701,8 @@ public final class Members {
             } else {
                 view = edges == null || all.isEmpty() ? cores : merge(self, cores, edges);
             }
-            Members whole = view.with(gone, voting, edges != null);
+            // The voter of a guest does not hear all core nodes, and so may not know their present members.
+            Members whole = view.with(gone, guest && homeView != null ? List.of() : voting, edges != null);
             return new Built(
                     state, reports, more, voting, whole, guest ? cores.with(gone, voting, false) : whole, guest);
         }

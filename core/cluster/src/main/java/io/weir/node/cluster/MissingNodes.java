@@ -220,8 +220,10 @@ public final class MissingNodes implements Extension {
         // An edge node that returns cannot tell how a member has gone meanwhile.
         boolean witnessed = members.isUp() && (members.isCore() || !wasIsolated);
         wasIsolated = members.isIsolated();
-        List<MissingList.Member> others =
-                members.others().stream().map(member -> seen(members, member)).toList();
+        List<MissingList.Member> others = members.others().stream()
+                .filter(member -> !member.address().equals(members.self().address())) // an earlier member of this node
+                .map(member -> seen(members, member))
+                .toList();
         for (MissingList.Lost lost : list.onMembers(others, members.isCore(), witnessed, clock.millis())) {
             onLost.accept(lost.member().name(), lost.member().id());
             if (!lost.crashed() && members.isCore()) {
