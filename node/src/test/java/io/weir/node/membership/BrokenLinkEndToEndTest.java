@@ -88,6 +88,7 @@ class BrokenLinkEndToEndTest {
 
         Await.until(() -> "one end stays out", () -> {
             for (int node = 0; node < 3; node++) {
+                assertThat(get(node, "/text", "any").status()).isEqualTo(200);
                 String client = "during-" + sessions.size();
                 assertThat(get(node, "/many", client).status()).isEqualTo(200);
                 sessions.put(client, get(node, "/learned", client).body());
@@ -107,6 +108,9 @@ class BrokenLinkEndToEndTest {
             sessions.put("late-" + node, get(node, "/learned", "late-" + node).body());
             revocationAndLiftAreInForceWhereApplied(node);
             change(node, "by " + node);
+            if (node != out) {
+                assertThat(List.of(text(middle), text(end))).containsOnly("by " + node);
+            }
             Await.until(
                     () -> "all have the change",
                     () -> all.stream().map(this::text).allMatch(("by " + node)::equals));
